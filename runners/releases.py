@@ -3,7 +3,7 @@
 from runners.agent import PRODUCT
 from runners.agent.versions import numbers_of
 
-OLDEST = "0.10.0"
+OLDEST = "0.11.0"
 """Raise it whenever a release corrects a verdict of the runner, here and in judging/sql/is_unwell.sql."""
 
 

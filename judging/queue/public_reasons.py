@@ -1,6 +1,6 @@
 """Keep a judge's own words out of a failure's reason, which the ledger makes public.
 
-They can quote the answers and a team's program, so they belong in the job's log.
+They can quote the answers and a team's program, so they belong in the job's log. Our own runner puts them there itself.
 """
 
 from uuid import UUID
@@ -8,7 +8,6 @@ from uuid import UUID
 from django.conf import settings
 
 from judging.models import Job
-from judging.rules.failures import without_quote
 from runners.agent import PRODUCT
 from runners.agent.errors import IN_THE_LOG
 from runners.agent.problem_types import PROBLEM_TYPES
@@ -26,4 +25,4 @@ def public_reason(reason: str, *, job: UUID, runner: UUID) -> str:
     if of_own_type.exists() and not Runner.objects.filter(id=runner, product=PRODUCT).exists():
         # Such a runner is the judge, or passes its words on.
         return f"the judge gave no verdict; {IN_THE_LOG}"
-    return without_quote(reason, instead=IN_THE_LOG)
+    return reason

@@ -1,6 +1,5 @@
 """PURE: when a delivery brought no verdict and why."""
 
-import re
 from datetime import timedelta
 
 from judging.rules.job import JobRow, Move
@@ -18,27 +17,6 @@ GIVEN_UP_FOR_LOST_FILE = f"Cannot be judged: {LOST_FILE}"
 """The job's reason."""
 MORE_MEMORY = "Give a runner more memory, or lower the memory limit in the problem's package"
 LONGEST = 500
-_BEFORE_A_QUOTE = re.compile(
-    r" raised \w+(?=: )"
-    r"|podman run failed(?=: )"
-    r"|(does not compile|that is no number)(?=: )"
-    r"|(no judgement|a share from 0 to 1|(was stopped|gave no result): [^;]{1,40})(?=; )"
-    r"|(?= gave .{1,600} as a percentage)"
-    r"|(?=\.\n)|did not print a list of tests"
-    r"|^the judge('s file(?= ['\"])| can keep only a name in the working folder(?=, ))"
-)
-"""After these words, our runners up to 0.10.0 can quote a judge or a generator. Later ones quote nothing, so this never grows."""
-_OUR_ADVICE = re.compile("the jury's program does not behave as CMS expects: [a-z ]+ 0 to 1")
-"""An imported checker's adapter says this."""
-
-
-def without_quote(reason: str, *, instead: str) -> str:
-    """Replace a judge's own words at the end of a reason that our runner gave."""
-    found = _BEFORE_A_QUOTE.search(reason)
-    if found is None:
-        return reason
-    advice = _OUR_ADVICE.search(reason)
-    return f"{reason[: found.end()]}; {advice[0] if advice else instead}"
 
 
 def failure_of(move: Move, before: JobRow, after: JobRow) -> str:

@@ -10,5 +10,5 @@ SELECT CASE
     WHEN p_fault <> '' THEN true
     WHEN p_product <> 'assize-agent' OR p_max_members IS NOT NULL THEN false
     WHEN p_version !~ '^[0-9]{1,9}(\.[0-9]{1,9}){1,3}$' THEN true
-    ELSE string_to_array(p_version, '.')::integer[] < '{0,10,0}' END
+    ELSE string_to_array(p_version, '.')::integer[] < '{0,11,0}' END
 $$;

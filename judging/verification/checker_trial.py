@@ -5,7 +5,6 @@ from typing import Any
 
 from judging.json_documents import read_object
 from judging.models import PromiseState
-from judging.rules.failures import without_quote
 from judging.verification.wrong_programs import full_points_for
 from runners.agent.packages.expected import CHECKER_TRIAL
 
@@ -39,10 +38,7 @@ def outcome(verdict: str, props: str) -> tuple[PromiseState, str, str]:
     if not findings.get("tests"):
         return PromiseState.ENDED, "", "no test has an answer that is small enough"
     if findings.get("failure"):
-        failure = str(findings["failure"])
-        if "quote" not in findings:
-            failure = without_quote(failure, instead=f"the submission “{NAME}” has its words")
-        return PromiseState.BROKEN, verdict, f"The checker gives no verdict for {failure}"
+        return PromiseState.BROKEN, verdict, f"The checker gives no verdict for {findings['failure']}"
     if not findings.get("rejects_garbled"):
         return PromiseState.BROKEN, verdict, ACCEPTS_GARBLED
     for finding, description in ACCEPTED_EVERYWHERE.items():
