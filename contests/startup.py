@@ -12,6 +12,7 @@ from contests.pools.awaited import awaited_pools
 from contests.pools.expected import coming_contests, expected_work, patient_lanes
 from contests.pools.forecast import forecasts, needed_workers
 from contests.problems import holds
+from contests.problems.default_python import settle_default_pythons
 from contests.problems.measured_limits import set_measured_limits
 from contests.problems.offered import allowed_for_own_judge
 from contests.problems.statements.upkeep import prepare_statements, remove_unused_statements
@@ -64,6 +65,7 @@ def _restore_pruned() -> str:
 
 PERIODIC.add(Periodic(Every.SWEEP, delete_old_logins, "forgetting old logins"))
 PERIODIC.add(Periodic(Every.SWEEP, set_measured_limits, "setting measured time limits"))
+PERIODIC.add(Periodic(Every.SWEEP, settle_default_pythons, "choosing default Pythons"))
 PERIODIC.add(Periodic(Every.SWEEP, holds.review_holds, "ending the holds of new problems"))
 PERIODIC.add(Periodic(Every.MINUTE, prepare_statements, "converting statements"))
 PERIODIC.add(Periodic(Every.MINUTE, remove_old_exports, "removing old exports"))

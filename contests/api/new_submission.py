@@ -16,8 +16,9 @@ from rest_framework.request import Request
 from contests.api.multipart import Part, Unreadable, boundary_of, parts
 from contests.errors import FileName, LanguageRefused
 from contests.models import Assignment
+from contests.problems.default_python import python_for
 from contests.problems.languages import TYPES
-from contests.problems.offered import ANSWERS, taken_by
+from contests.problems.offered import ANSWERS, offered_by_problem
 from contests.site.languages import guessed
 from contests.site.problem_set import problem_set_of
 from contests.submissions.sources import MAX_FILES, Source, main_first
@@ -31,7 +32,6 @@ from judging.errors import (
     RequestMalformed,
 )
 from judging.files.uploads import NAME_LENGTH
-from judging.models import present_version
 from runners.agent.rules.language_table import find_language, languages
 
 FRAMING_BYTES = 64 * 1024
@@ -82,7 +82,7 @@ class ProgramSerializer(serializers.Serializer):
         language = text_of(attrs["language"], "language").strip()
         # `props` belong to their sender, so they get no guess.
         if not language and not sent_props:
-            language = _guessed_language(sources[0].name, assignment)
+            language = _guessed_language(sources, assignment)
         if not json_documents.read_object(props).get("language"):
             if language:
                 props = _with_language(props, language, problem_type=problem_type)
@@ -91,17 +91,18 @@ class ProgramSerializer(serializers.Serializer):
         return {"sources": sources, "props": props}
 
 
-def _guessed_language(file_name: str, assignment: Assignment) -> str:
-    """Return the language that the page would choose for this file, or an empty text."""
+def _guessed_language(sources: list[Source], assignment: Assignment) -> str:
+    """Return the language that the page would choose for this program, or an empty text."""
+    file_name = sources[0].name
     offered = problem_set_of(assignment.round.activity).languages
-    taken = taken_by(assignment, present_version(assignment), offered)
+    taken = offered_by_problem([assignment], offered)[assignment.slug]
     if assignment.lane.problem_type not in TYPES:
         # The runner of a problem from before 0.7.0 has never been sent a guess.
         found = taken[0] if len(taken) == 1 else guessed(file_name, taken)
         return found.id if found and not assignment.problem.offers_all_languages else ""
     # One that is not taken is then refused by its name.
     if found := guessed(file_name, [*taken, *languages()]):
-        return found.id
+        return python_for(assignment, [source.content for source in sources], found, among=taken).id
     return ANSWERS.id if taken == [ANSWERS] else ""
 
 

@@ -146,7 +146,6 @@ class ProblemViewSet(ContestViewSet):
             validate_limits(asked.get("config", ""), assignment.problem.problem_type)
         except ValidationError as error:
             raise serializers.ValidationError(serializers.as_serializer_error(error)) from error
-        is_first_limit = asked.get("seconds") and self._row(problem).needs_limit
 
         def change() -> None:
             if "config" in asked:
@@ -165,7 +164,7 @@ class ProblemViewSet(ContestViewSet):
 
         change_if_confirmed(request, assignment, change, confirm=asked.get("confirm", ""))
         self.note(assignment, f"Problem {problem} was changed. {asked['reason']}")
-        if is_first_limit and request.user.has_perm(TRY):
+        if asked.get("seconds") and request.user.has_perm(TRY):
             trials.prove(self.problem(problem), by=actor(request))
         return self.retrieve(request, slug, problem)
 

@@ -12,6 +12,7 @@ from contests.accounts.personal_codes import new_placeholder
 from contests.models import Activity, Assignment, GroupProfile, Participant, Round, TeamProfile
 from contests.models.external_ids import keep_problem_id, problem_ids
 from contests.models.options import is_class
+from contests.models.problems import PyPyByDefault
 from contests.models.teams import SCHOOL_FIELDS, CodeState, profile_of
 from contests.pools.routing import assign
 from contests.problems.packages import letter_at
@@ -159,6 +160,8 @@ def copy_assignment(task: Assignment, part: Round, *, letter: str, position: int
     made = assign(part, task.problem, slug=letter, position=position, version=task.version, config=task.lane.config)
     Assignment.objects.filter(id=made.id).update(**{name: getattr(task, name) for name in PROBLEM_SETTINGS})
     keep_problem_id(made, external_id)
+    if task.prefers_pypy:
+        PyPyByDefault.objects.create(assignment=made)
     prove_later.defer(assignment=str(made.id))
     for pdf in task.statement_pdfs.all():
         made.statement_pdfs.create(language=pdf.language, file_id=pdf.file_id)

@@ -308,3 +308,7 @@ class Assignment(models.Model):
 
     def __str__(self) -> str:
         return f"{self.slug} ({self.round})"
+
+    @property
+    def prefers_pypy(self) -> bool:
+        return hasattr(self, "pypy_by_default")

@@ -134,6 +134,18 @@ class HiddenOutput(models.Model):
         return f"hidden output of {self.assignment}"
 
 
+class PyPyByDefault(models.Model):
+    """The mark of a problem that judges Python in PyPy, unless the sender chooses otherwise."""
+
+    assignment = models.OneToOneField(Assignment, on_delete=models.CASCADE, primary_key=True, related_name="pypy_by_default")
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"PyPy by default in {self.assignment}"
+
+
 class ReadSolution(models.Model):
     """The mark of a problem whose model solution some team has opened. It does not say which."""
 
@@ -153,8 +165,6 @@ class CheckedWarnings(models.Model):
     digests = ArrayField(models.CharField(max_length=64), default=list)
     left_points = ArrayField(models.FloatField(null=True), default=list, db_default=[])
     """The full points that do not fit together, and that a director has left so. None stands for a score without a maximum."""
-    is_python_left = models.BooleanField(default=False, db_default=False)
-    """True if a director knows that its solutions ran only under PyPy, and leaves Python 3 as it is."""
 
     class Meta:
         default_permissions = ()

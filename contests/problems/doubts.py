@@ -11,6 +11,7 @@ from django.db.models import prefetch_related_objects
 from contests.models import Assignment
 from contests.models.problems import CheckedWarnings
 from contests.problems import trials
+from contests.problems.default_python import failing_by_default
 from contests.problems.review import (
     findings_of_trial,
     findings_on,
@@ -61,7 +62,7 @@ class Review:
         """Return the warnings and the notes, whether they were answered or not."""
         if self.version is None:
             return []
-        found = [*findings_on(self.version, self.task), *findings_of_trial(self.items)]
+        found = [*findings_on(self.version, self.task), *findings_of_trial(self.items), *failing_by_default(self.task, self.items)]
         return [replace(one, gravity="note") if self._is_left_to_trial(one) else one for one in found]
 
     @cached_property

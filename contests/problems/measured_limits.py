@@ -4,10 +4,7 @@ The package format derives a missing limit in this way, so the director is not a
 In a class, a problem without such solutions gets a usual limit.
 """
 
-from datetime import timedelta
-
 from django.db.models import Exists, OuterRef
-from django.db.models.functions import Now
 
 from contests.models import Assignment
 from contests.models.options import is_class
@@ -17,18 +14,12 @@ from contests.problems.review import SUGGESTED_TIME, findings_on
 from contests.problems.statements import statement_of
 from judging.models import Lane, ProblemVersion, Verification, VerificationState, present_version
 from judging.transactions import one_read, one_transaction
-
-FRESH_FOR = timedelta(minutes=1)
-"""The sweep that ends a measurement acts on it. Older ones are left to the list's button."""
+from runners.agent.rules.finding_kinds import Effect
 
 
 def set_measured_limits() -> None:
-    """Act on the measurements that have just ended."""
-    fresh = Verification.objects.filter(
-        reason=trials.MEASURING,
-        state=VerificationState.DONE,
-        settled_at__gt=Now() - FRESH_FOR,
-    )
+    """Act on the measurements that have just judged something. Older ones are left to the list's button."""
+    fresh = trials.lately_active().filter(reason=trials.MEASURING)
     with one_read():
         if not fresh.exists():
             return
@@ -96,8 +87,9 @@ def _certain_limit(assignment: Assignment) -> float | None:
     if not statement.needs_limit or measurement is None:
         return None
     # A warning can be about the limit, or about the solutions that were timed.
-    has_warning = any(one.gravity == "warning" for one in findings_on(version, assignment))
-    if has_warning or measurement.state != VerificationState.DONE:
+    warnings = [one for one in findings_on(version, assignment) if one.gravity == "warning"]
+    has_warning = any(one.effect is not Effect.HIDES_STATEMENT for one in warnings)
+    if has_warning or measurement.state not in (VerificationState.WORKING, VerificationState.DONE):
         return None
     proposal = trials.propose(trials.timings(measurement), statement)
     return proposal.seconds if proposal.is_certain else None

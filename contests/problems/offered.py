@@ -26,6 +26,7 @@ from runners.agent.packages.output_only import LANGUAGE
 from runners.agent.packages.output_only import TYPE as OUTPUT_ONLY
 from runners.agent.rules.language_table import find_language, language_of, languages
 from runners.agent.rules.languages import Language
+from runners.agent.rules.pythons import CPYTHON, PYPY
 from runners.matching import matches
 from runners.models import ONE_OF_EACH_KIND, Runner
 
@@ -71,13 +72,26 @@ def _languages_of(machine: str) -> list[str] | None:
 
 
 def offered_by_problem(tasks: Collection[Assignment], among: Sequence[Language]) -> dict[str, list[Language]]:
-    """Return, by letter, those of these languages that each problem takes, or ANSWERS alone. Two queries for any number."""
-    found = Assignment.objects.filter(id__in=[task.id for task in tasks]).select_related("lane", "problem")
+    """Return, by letter, those of these languages that each problem takes, or ANSWERS alone. Two queries for any number.
+
+    Of the languages that share an ending, the problem's default comes first.
+    """
+    found = Assignment.objects.filter(id__in=[task.id for task in tasks]).select_related("lane", "problem", "pypy_by_default")
     versions = present_versions(found)
     taken = {task.slug: list(among) for task in tasks}
     for task in found:
-        taken[task.slug] = taken_by(task, versions.get(task.id), among)
+        taken[task.slug] = taken_by(task, versions.get(task.id), _pypy_first(among) if task.prefers_pypy else among)
     return taken
+
+
+def _pypy_first(among: Sequence[Language]) -> list[Language]:
+    """Let the two Pythons change places."""
+    found = list(among)
+    ids = [language.id for language in found]
+    if CPYTHON in ids and PYPY in ids:
+        cpython, pypy = ids.index(CPYTHON), ids.index(PYPY)
+        found[cpython], found[pypy] = found[pypy], found[cpython]
+    return found
 
 
 def leaves_no_language(limits: Limits, among: Sequence[Language]) -> bool:

@@ -1,36 +1,41 @@
 """Run the jury's solutions on a contest's runners, and propose a time limit from their times."""
 
 import json
-import math
 from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import dataclass
+from datetime import timedelta
 from pathlib import PurePosixPath
 
-from django.db.models import QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.db.models.functions import Now
 
 from contests.models import Assignment, options_of
 from contests.pools.routing import with_factors
+from contests.problems.offered import allowed, taken_by
 from contests.problems.packages import with_time_limit
 from contests.problems.statements import Statement, statement_of
 from contests.tasks import Queue, task
 from judging import queue, verification
 from judging.errors import Refusal
 from judging.json_documents import read_object
-from judging.models import ProblemVersion, PromiseState, Verification, VerificationItem, VerificationState, present_version
+from judging.models import Delivery, ProblemVersion, PromiseState, Verification, VerificationState, present_version
 from judging.models.facts import lacks_tests
-from judging.verification.expected import may_lose_points, must_pass
-from judging.verification.progress import Row
+from judging.verification.expected import may_lose_points, must_pass, timed_tests
+from judging.verification.progress import Row, repeated_failures, slowest_ms
 from runners.agent.packages.expected import TLE, Demand
 from runners.agent.rules.findings import Finding
-from runners.agent.rules.harmless_settings import MAX_SECONDS
+from runners.agent.rules.inferred_limit import inferred_ms
 from runners.agent.rules.language_table import find_language
 from runners.agent.rules.limits import FACTORS
+from runners.agent.rules.pythons import PYTHONS
 from runners.agent.rules.verdicts import Verdict
 
 MEASURING = "To propose a time limit"
 FIRST_SECONDS, LONG_SECONDS = 10, 60
 """How long a test may take while measuring: at first, and after a correct solution needed more."""
+FRESH_FOR = timedelta(minutes=1)
+"""The sweep that compares a solution's verdict also acts on it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,6 +54,14 @@ class Timing:
     is_skipped: bool = False
     language: str = ""
     """The id of the language that it ran in."""
+
+    bounds_limit: bool = False
+    """True if it may not run out of time, on all tests or on some."""
+
+    bound_seconds: float | None = None
+    """Its time on the slowest of those tests."""
+
+    keeps_failing: bool = False
 
     @property
     def language_title(self) -> str:
@@ -144,14 +157,18 @@ def measure(task: Assignment, version: ProblemVersion, *, by: str) -> None:
 def _wanted(task: Assignment, version: ProblemVersion, reason: str, config: str) -> verification.Wanted:
     languages = tuple(options_of(task.round.activity).languages)
     statement = statement_of(version)
+    taken = {language.id for language in taken_by(task, version, allowed(task.round.activity))}
+    is_measuring = reason == MEASURING
     return verification.Wanted(
         reason,
         tuple(task.lane.pools),
         config,
         languages=languages,
+        tries_both_pythons=taken.issuperset(PYTHONS) and not (is_measuring or statement.runs_unit_tests),
+        is_measuring=is_measuring,
         tries_checker=_has_checker(statement),
         # A measurement allows far more time, which an empty program may idle away.
-        wrong_programs=() if reason == MEASURING else statement.wrong_programs,
+        wrong_programs=() if is_measuring else statement.wrong_programs,
         judged_like=task.lane_id,
     )
 
@@ -167,65 +184,75 @@ def latest(task: Assignment, batches: Iterable[Verification]) -> tuple[Verificat
     return trial, next((batch for batch in own if batch.reason == MEASURING), None)
 
 
+def lately_active() -> QuerySet[Verification]:
+    """Return the trials and measurements that have just ended, or that go on and have just heard from a runner."""
+    since = Now() - FRESH_FOR
+    has_heard = Exists(Delivery.objects.filter(job__lane=OuterRef("lane"), ended_at__gt=since))
+    has_ended = Q(state=VerificationState.DONE, settled_at__gt=since)
+    return Verification.objects.filter(has_ended | Q(has_heard, state=VerificationState.WORKING))
+
+
 def timings(batch: Verification) -> list[Timing]:
     """Return the solutions, the correct ones first, from fast to slow."""
     solutions = [row for row in verification.progress(batch).rows if row.is_solution]
-    return sorted(map(_timing, solutions), key=lambda one: (not one.must_pass, one.seconds or 0, one.name))
+    failing = repeated_failures(row.item for row in solutions)
+    found = [_timing(row, keeps_failing=row.item.name in failing) for row in solutions]
+    return sorted(found, key=lambda one: (not one.must_pass, one.seconds or 0, one.name))
 
 
-def accepted_in(items: Iterable[VerificationItem]) -> set[str]:
-    """Return the languages in which these solutions were accepted; none while one of them is still being judged."""
-    found = [_timing(Row(item, expected="", now="", result=None)) for item in items]
-    wanted = [one for one in found if not one.must_time_out]
-    if any(one.is_open for one in wanted):
-        return set()
-    return {one.language for one in wanted if one.is_accepted}
-
-
-def _timing(row: Row) -> Timing:
-    demands = [Demand.read(document) for document in json.loads(row.item.promise)["demands"]]
-    spent = read_object(row.result.props).get("timeMs") if row.result else None
-    has_run = row.item.found and row.item.found != Verdict.COMPILATION_ERROR
+def _timing(row: Row, *, keeps_failing: bool) -> Timing:
+    item = row.item
+    demands = [Demand.read(document) for document in json.loads(item.promise)["demands"]]
+    has_run = item.found and item.found != Verdict.COMPILATION_ERROR
+    spent_ms = slowest_ms(row.result) if row.result and has_run else None
     return Timing(
-        name=row.item.name,
-        seconds=spent / 1000 if has_run and isinstance(spent, int | float) and 0 <= spent < 10**9 else None,
-        verdict=row.item.found or row.item.note or row.now,
-        is_open=row.item.state in (PromiseState.WAITING, PromiseState.SENT),
-        must_pass=must_pass(row.item.promise),
+        name=item.name,
+        seconds=None if spent_ms is None else spent_ms / 1000,
+        verdict=item.found or item.note or row.now,
+        is_open=item.state in (PromiseState.WAITING, PromiseState.SENT),
+        must_pass=must_pass(item.promise),
         must_time_out=any(one.results == {Verdict.TIME_LIMIT} or one.required == {TLE} for one in demands),
-        is_accepted=row.item.found == Verdict.ACCEPTED or (row.item.state == PromiseState.KEPT and may_lose_points(row.item.promise)),
-        is_skipped=row.item.state == PromiseState.SKIPPED,
-        language=row.item.language,
+        is_accepted=item.found == Verdict.ACCEPTED or (item.state == PromiseState.KEPT and may_lose_points(item.promise)),
+        is_skipped=item.state == PromiseState.SKIPPED,
+        language=item.language,
+        bounds_limit=bool(timed_tests(item.promise)),
+        bound_seconds=None if item.bound_ms is None else item.bound_ms / 1000,
+        keeps_failing=keeps_failing,
     )
 
 
 def propose(found: list[Timing], statement: Statement) -> Proposal:
-    """Apply the package's own rule: the slowest correct solution times a factor, rounded up."""
-    marked = [one for one in found if one.must_pass]
+    """Apply the format's rule to the slowest solution that may not run out of time."""
+    marked = [one for one in found if one.must_pass and one.bounds_limit]
     correct = marked or [one for one in found if not one.must_time_out and (one.is_open or one.is_accepted)]
+    others = [one for one in found if one.bounds_limit and one not in correct]
     times = {one: one.seconds for one in correct if one.seconds is not None and one.is_accepted}
-    if any(one.is_open for one in correct):
+    if any(one.is_open for one in (*correct, *others)):
         return Proposal(None, f"Measuring on this contest's runners: {sum(not one.is_open for one in found)} of {len(found)} done.")
     if any(one.timed_out for one in correct):
         return Proposal(None, f"A correct solution ran out of time. Measure again, with {LONG_SECONDS} s a test, or type a limit.")
     if not times:
         return Proposal(None, "No correct solution was accepted and timed.")
-    slowest = max(times, key=times.__getitem__)
-    steps = math.ceil(min(times[slowest] * statement.time_factor, MAX_SECONDS) / statement.time_step - 1e-9)
-    seconds = round(min(max(max(steps, 1) * statement.time_step, 0.1), MAX_SECONDS), 3)
+    bounds = times | {one: one.bound_seconds for one in others if one.bound_seconds is not None}
+    slowest = max(bounds, key=bounds.__getitem__)
+    seconds = inferred_ms(bounds[slowest] * 1000, multiplier=statement.time_factor, resolution_s=statement.time_step) / 1000
+    whose = "the slowest correct solution's" if slowest in times else f"{slowest.name}'s"
     reason = (
-        f"Proposed: {seconds:g} s. That is the slowest correct solution's {times[slowest]:g} s in {slowest.language_title}, "
+        f"Proposed: {seconds:g} s. That is {whose} {bounds[slowest]:g} s in {slowest.language_title}, "
         f"times {statement.time_factor:g}, rounded up."
     )
     if not marked:
         reason += " No solution is marked as correct, so those that were accepted count."
     if len(times) < len(correct):
         reason += f" Only {len(times)} of {len(correct)} correct solutions were accepted and timed."
-    if passing := [one.name for one in found if one.must_time_out and one.seconds is not None and one.seconds <= seconds]:
+    too_slow = [one for one in found if one.must_time_out]
+    if passing := [one.name for one in too_slow if one.seconds is not None and one.seconds <= seconds]:
         reason += f" Meant to be too slow, but may pass: {', '.join(passing)}."
+    # Such a solution cannot change the limit, so one that keeps failing is not waited for.
+    may_still_pass = any(one.is_open and not one.keeps_failing for one in too_slow)
     # A slow solution that is not marked as correct may be meant to fail.
     are_known_correct = bool(marked) or seconds <= USUAL_SECONDS
-    is_certain = are_known_correct and _covers_languages(correct) and not passing
+    is_certain = are_known_correct and _covers_languages(correct) and not (passing or may_still_pass)
     return Proposal(seconds, reason, is_certain, slowest)
 
 

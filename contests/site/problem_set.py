@@ -33,6 +33,7 @@ SELECT md5(ROW({SERVER_RUN},
                     (SELECT s.sha256 FROM judging_storedfile s WHERE s.id = v.package_id))
                 FROM judging_problemversion v WHERE v.problem_id = p.id ORDER BY v.number),
             EXISTS (SELECT FROM contests_statementpdf s WHERE s.assignment_id = a.id),
+            EXISTS (SELECT FROM contests_pypybydefault d WHERE d.assignment_id = a.id),
             (SELECT ROW(w.xmin, w.ctid) FROM contests_checkedwarnings w WHERE w.assignment_id = a.id))
         FROM contests_round r JOIN contests_assignment a ON a.round_id = r.id JOIN judging_problem p ON p.id = a.problem_id
             JOIN judging_lane l ON l.id = a.lane_id

@@ -19,6 +19,7 @@ from contests.errors import ActivityClosed
 from contests.models import Assignment, ContestSubmission, options_of
 from contests.models.letters import letters_of, present_letters
 from contests.models.options import ContestKind
+from contests.problems.default_python import python_for
 from contests.problems.offered import ANOTHER, ANSWERS
 from contests.problems.own_types import file_names, is_own_type
 from contests.problems.starter_code import starter_code
@@ -37,6 +38,7 @@ from runners.agent.packages import output_only
 from runners.agent.rules.file_names import pasted_name
 from runners.agent.rules.language_table import languages
 from runners.agent.rules.languages import Language
+from runners.agent.rules.pythons import CPYTHON, PYPY, PYTHONS
 from runners.agent.rules.source_text import decode
 from runners.keys import new_id
 
@@ -65,7 +67,7 @@ class SubmitForm(forms.Form):
     file_name = forms.CharField(widget=forms.HiddenInput, max_length=255, required=False)
     # The question that the form has asked the team: sending the same again means yes.
     asked = forms.CharField(widget=forms.HiddenInput, max_length=160, required=False)
-    # The language that the page began with. Its script empties this, because it guesses from a file's name where the team sees it.
+    # The language that the page began with. Its script keeps this only for a Python that the team has not chosen itself.
     proposed = forms.CharField(widget=forms.HiddenInput, max_length=64, required=False)
 
     def __init__(
@@ -141,6 +143,12 @@ class SubmitForm(forms.Form):
         self.initial["language"] = self.initial["proposed"] = next((one for one in likely if one in offered), "")
 
     @property
+    def prefers_pypy(self) -> bool:
+        """Return True if the form's problem takes both Pythons, and PyPy is its default."""
+        taken = self.taken.get(self.initial["problem"], ())
+        return [language.id for language in taken if language.id in PYTHONS] == [PYPY, CPYTHON]
+
+    @property
     def most_bytes(self) -> int:
         """Return the size of the largest file that is taken."""
         return settings.LIMITS.submission_bytes
@@ -190,6 +198,8 @@ class SubmitForm(forms.Form):
         task = self._task(given, name)
         wants_answers = task is not None and self.taken[task.slug] == [ANSWERS]
         tool = self._answers(sources, task) if task and wants_answers else self._tool(given, name, task)
+        if task and tool and given.get("language") in ("", given.get("proposed")):
+            tool = python_for(task, [source.content for source in sources], tool, among=self.taken[task.slug])
         if task and tool and not given.get("file") and is_own_type(task.problem.problem_type):
             name = self._name_for_own_judge(name, task, tool)
             sources = [Source(name, content)]

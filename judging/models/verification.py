@@ -1,5 +1,6 @@
 """A problem version judged against the submissions its package brings along: what was expected, and what was found."""
 
+from django.contrib.postgres.fields import ArrayField
 from django.db import models
 from django.db.models import Q
 from django.db.models.functions import Now
@@ -84,6 +85,12 @@ class VerificationItem(models.Model):
     job = models.UUIDField(null=True, unique=True)
     found = models.CharField(max_length=64, blank=True, default="")
     note = models.TextField(blank=True, default="")
+    first_job = models.UUIDField(null=True)
+    """Set when it is sent in again, in the other Python. `job` is then the second try, and in the end the try that counts."""
+    passed_in = ArrayField(models.CharField(max_length=64), default=list, db_default=[])
+    """The Pythons in which it was accepted, if it is tried in both."""
+    bound_ms = models.FloatField(null=True)
+    """Its time on the slowest of the tests that bound an inferred time limit."""
 
     class Meta:
         ordering = ["id"]

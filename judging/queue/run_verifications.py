@@ -3,6 +3,7 @@
 An item and its job change in one transaction, so that any number of workers may die anywhere: each is sent in once.
 """
 
+from typing import Any
 from uuid import UUID
 
 from django.conf import settings
@@ -18,8 +19,11 @@ from judging.queue.unfit import all_lack
 from judging.rules.states import OPEN, JobState
 from judging.transactions import one_read, one_transaction
 from judging.verification import checker_trial, wrong_programs
-from judging.verification.expected import fallback_language, may_lose_points, not_kept
+from judging.verification.expected import bound_ms, fallback_language, may_lose_points, must_pass, not_kept, timed_tests, tries_both_pythons
 from judging.verification.languages import declared_languages, runners_for
+from judging.verification.progress import IS_CHECK, MOST_MS, slowest_ms
+from runners.agent.rules.inferred_limit import EVERY_TEST
+from runners.agent.rules.pythons import CPYTHON, PYPY
 from runners.agent.rules.verdicts import Verdict
 
 CHUNK = 50
@@ -27,6 +31,8 @@ MOST_READ = 4 << 20
 MOST_NOTE = 2000
 GONE = "its result is gone"
 NOT_COMPARED = "judged, but what its runner left could not be read"
+TURN = 10_000
+"""How many later jobs go before a solution that is one step less urgent. That is more than any import brings."""
 
 
 def verify(most: int = CHUNK) -> int:
@@ -93,10 +99,7 @@ def send_in(item: int) -> bool:
     """Submit what an item wants judged, or skip it if no runner has its language; whether this call did it."""
     with one_transaction():
         # The item's row before the thread's: no other transaction can know of a thread that begins here.
-        waiting = VerificationItem.objects.select_for_update(of=("self",)).select_related(
-            "verification__lane", "verification__version__problem"
-        )
-        row = waiting.filter(id=item, state=PromiseState.WAITING, verification__state=VerificationState.WORKING).first()
+        row = _locked().filter(id=item, state=PromiseState.WAITING, verification__state=VerificationState.WORKING).first()
         if row is None:
             return False
         if not _choose_language(row):
@@ -107,6 +110,11 @@ def send_in(item: int) -> bool:
         receipt = submit_within(_submission(row), actor=row.verification.by)
         VerificationItem.objects.filter(id=item).update(state=PromiseState.SENT, submission=receipt.submission, job=receipt.job)
     return True
+
+
+def _locked() -> QuerySet[VerificationItem]:
+    items = VerificationItem.objects.select_for_update(of=("self",))
+    return items.select_related("verification__lane", "verification__version__problem")
 
 
 def _choose_language(row: VerificationItem) -> bool:
@@ -131,36 +139,106 @@ def _submission(row: VerificationItem) -> NewSubmission:
         files=tuple(SourceFile(each.role, each.file_name, each.file_id, each.file.sha256) for each in files),
         organization=batch.version.problem.organization,
         props=compact({"type": batch.lane.problem_type, "language": row.language}, most_bytes=settings.LIMITS.opaque_bytes),
+        lets_pass=TURN * _turn(row),
     )
+
+
+def _turn(row: VerificationItem) -> int:
+    """Return 0 for what a new problem's submissions wait for, 1 for what its limit or its default Python waits for, else 2.
+
+    So a slow solution of one problem does not hold up the other problems.
+    """
+    first_solution = row.verification.items.exclude(IS_CHECK).first()
+    if row.name == checker_trial.NAME or row == first_solution:
+        return 0
+    is_awaited = must_pass(row.promise) or timed_tests(row.promise) or tries_both_pythons(row.promise)
+    return 1 if is_awaited else 2
 
 
 def compare(item: int) -> bool:
     """Write down whether an item's job found what was expected; whether this call did it. Raises StorageUnavailable."""
     with one_read():
-        row = VerificationItem.objects.get(id=item, job__isnull=False)
-        assert row.job is not None
-        job = Job.objects.filter(id=row.job).first()
-        result = Result.objects.filter(job=row.job).first()
-        state, found, note = _outcome(row, job, result)
+        row = VerificationItem.objects.select_related("verification__lane", "verification__version__problem").get(id=item)
+        told = _compared(row, row.job)
+        other = _python_to_try(row) if told["found"] else ""
+        if row.first_job:
+            told = _better_try(row, told)
     with one_transaction():
-        told = {"state": state, "found": found, "note": note[:MOST_NOTE]}
-        return bool(VerificationItem.objects.filter(id=item, state=PromiseState.SENT).update(**told))
+        locked = _locked().filter(id=item, state=PromiseState.SENT, job=row.job).first()
+        if locked is None:
+            return False
+        if other and locked.verification.state == VerificationState.WORKING:
+            locked.language = other
+            receipt = submit_within(_submission(locked), actor=locked.verification.by)
+            told = {"language": other, "first_job": row.job, "job": receipt.job, "submission": receipt.submission}
+        VerificationItem.objects.filter(id=item).update(**told)
+    return True
 
 
-def _outcome(row: VerificationItem, job: Job | None, result: Result | None) -> tuple[PromiseState, str, str]:
+def _compared(row: VerificationItem, job_id: UUID | None) -> dict[str, Any]:
+    """Return what one job of an item has shown, by the item's columns."""
+    assert job_id is not None
+    job = Job.objects.filter(id=job_id).first()
+    result = Result.objects.filter(job=job_id).first()
+    left = _left(result.token) if result and result.verdict else {}
+    state, found, note = _outcome(row, job, result, left)
+    bound = _bound_ms(row, result, left.get("details")) if result and found else None
+    return {"state": state, "found": found, "note": note[:MOST_NOTE], "bound_ms": bound}
+
+
+def _bound_ms(row: VerificationItem, result: Result, details: bytes | None) -> float | None:
+    if details is not None:
+        bound = bound_ms(row.promise, result.verdict, details)
+        return bound if bound is not None and 0 <= bound < MOST_MS else None
+    # Another maker's runner may name only the time of the slowest test.
+    has_whole_time = result.verdict not in (Verdict.TIME_LIMIT, Verdict.COMPILATION_ERROR)
+    return slowest_ms(result) if has_whole_time and EVERY_TEST in timed_tests(row.promise) else None
+
+
+def _python_to_try(row: VerificationItem) -> str:
+    """Return the Python in which a solution has yet to be tried; empty if there is none, or if no runner has it."""
+    if row.first_job or not tries_both_pythons(row.promise):
+        return ""
+    other = _other_python(row)
+    runners = runners_for(row.verification.version.problem, row.verification.lane.pools)
+    return other if other in declared_languages(runners) else ""
+
+
+def _other_python(row: VerificationItem) -> str:
+    return CPYTHON if row.language == PYPY else PYPY
+
+
+def _better_try(row: VerificationItem, second: dict[str, Any]) -> dict[str, Any]:
+    """Return the columns of a solution that was tried in both Pythons. Its first try counts, unless only the second has passed."""
+    first, first_language = _compared(row, row.first_job), _other_python(row)
+    tries = {first_language: first, row.language: second}
+    passed_in = [language for language, told in tries.items() if _has_passed(row, told)]
+    first_job = Job.objects.filter(id=row.first_job).first() if row.first_job else None
+    if passed_in == [row.language] or first_job is None:
+        return second | {"passed_in": passed_in}
+    first |= {"language": first_language, "job": first_job.id, "submission": first_job.submission_id}
+    # A second try that was cancelled says nothing about its Python.
+    return first | {"passed_in": passed_in if second["found"] else []}
+
+
+def _has_passed(row: VerificationItem, told: dict[str, Any]) -> bool:
+    is_accepted = told["found"] == Verdict.ACCEPTED or may_lose_points(row.promise)
+    return is_accepted and told["state"] == PromiseState.KEPT
+
+
+def _outcome(row: VerificationItem, job: Job | None, result: Result | None, left: dict[str, bytes]) -> tuple[PromiseState, str, str]:
     if result is None or not result.verdict:
         state, found, note = _without_verdict(job, result)
         return state, found, checker_trial.without_verdict(note) if row.name == checker_trial.NAME else note
     if row.name == checker_trial.NAME:
         return checker_trial.outcome(result.verdict, result.props)
     if wrong_programs.is_beside_grader(row.name):
-        return wrong_programs.outcome(row.name, result, _left(result.token).get("log", b""))
+        return wrong_programs.outcome(row.name, result, left.get("log", b""))
     if row.name.startswith(wrong_programs.PREFIX):
         return wrong_programs.outcome(row.name, result)
-    left = _left(result.token)
     faults = not_kept(row.promise, result.verdict, left.get("details"), left.get("log"))
     if faults:
-        if result.verdict == Verdict.TIME_LIMIT and row.language == fallback_language(row.promise):
+        if result.verdict == Verdict.TIME_LIMIT and not row.first_job and row.language == fallback_language(row.promise):
             faults.append("it ran without PyPy, which the format's own tools use")
         return PromiseState.BROKEN, result.verdict, "; ".join(faults)
     lost_points = result.verdict == Verdict.PARTIAL and may_lose_points(row.promise)

@@ -43,13 +43,12 @@ def open_job(
     actor: str,
     reason: str | None = None,
     priority: Priority | None = None,
-    rivals: int = 0,
     place: int | None = None,
 ) -> None:
     """Open a job on a held thread; attempts at the same submission that wait give way to it.
 
     `reason` is the operator's, None for a first judging; `priority` the class an operator chose, None: by the rule.
-    `rivals` is the new submission's own. `place` is that of a job that is carried over, None: a new one.
+    `place` is its number in the queue, None: the next one.
     """
     if attempt > submission.attempts:
         Submission.objects.filter(id=submission.id).update(attempts=attempt)
@@ -62,7 +61,7 @@ def open_job(
     chosen = priority_of(urgent=urgent, attempt=attempt, first=Priority(lane.priority), chosen=priority)
     ids = {"thread": locked.thread.id, "submission": submission.id, "lane": submission.lane_id, "version": version}
     numbers: dict[str, Scalar] = {"attempt": attempt, "priority": int(chosen), "urgent": urgent, "cap": cap, "timeout": timeout}
-    numbers["place"] = _next_place(locked, submission, rivals=rivals) if place is None else place
+    numbers["place"] = _next_place(locked, submission, rivals=0) if place is None else place
     data = {name: str(id_) for name, id_ in ids.items()} | numbers | {"reason": reason}
     sent: dict[str, Any] = {"sent": SUBMISSION.read(submission.id), "ticket": TICKET.read(submission.id)} if attempt == 1 else {}
     new = locked.move(job, RecordType.SUBMITTED, actor=actor, **data, **sent)
@@ -119,7 +118,7 @@ class NewSubmission:
     a minute; None: no limit.
     `rivals` is how many contestants compete: while an earlier submission of its author waits, this one lets so many others
     pass. 0: first come, first served. `arrived_at` is when it was sent, None: now. One that is `late` is excluded, and judged
-    after everything else.
+    after everything else. `lets_pass` is how many later jobs of its class go before it in any case.
     """
 
     lane: UUID
@@ -138,6 +137,7 @@ class NewSubmission:
     rivals: int = 0
     arrived_at: datetime | None = None
     late: bool = False
+    lets_pass: int = 0
     id: UUID = field(default_factory=new_id)
 
     def content(self) -> str:
@@ -275,7 +275,8 @@ def _open(locked: LockedThread, new: NewSubmission, *, actor: str) -> Receipt:
     if new.key is not None:
         _keep_receipt(locked, new, new.key, job=job)
     last = Priority.JURY if new.late else None
-    open_job(locked, submission, job=job, attempt=1, urgent=new.urgent, actor=actor, priority=last, rivals=new.rivals)
+    place = _next_place(locked, submission, rivals=new.rivals) + new.lets_pass
+    open_job(locked, submission, job=job, attempt=1, urgent=new.urgent, actor=actor, priority=last, place=place)
     locked.write()
     return Receipt(submission.id, job)
 

@@ -4,25 +4,61 @@ The words are the reference runner's, which knows packages; the server keeps the
 """
 
 import json
+import re
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from runners.agent.packages.expected import AC, ACCEPTED_BY_GRADER, IN_TIME, Demand, Promised, broken
+from runners.agent.packages.expected import AC, ACCEPTED_BY_GRADER, IN_TIME, TIMED_TESTS, Demand, Promised, broken, demand_acceptance
 from runners.agent.rules.details import judgement_of
 from runners.agent.rules.findings import listed
+from runners.agent.rules.inferred_limit import EVERY_TEST, lower_bound_ms
 from runners.agent.rules.judgement import Judged, Judgement, RunLimits, Test
 from runners.agent.rules.verdicts import Verdict
 
 FALLBACK = "fallbackLanguage"
+BOTH_PYTHONS = "bothPythons"
 
 
-def stored(promised: Promised) -> str:
+def stored(promised: Promised, *, in_both_pythons: bool = False) -> str:
     """As JSON."""
-    document = {"unclear": promised.unclear, "demands": [demand.document() for demand in promised.demands]}
+    document = {
+        "unclear": promised.unclear,
+        "demands": [demand.document() for demand in promised.demands],
+        TIMED_TESTS: [names.pattern for names in promised.timed_tests],
+        BOTH_PYTHONS: in_both_pythons,
+    }
     if promised.fallback_language:
         document[FALLBACK] = promised.fallback_language
     return json.dumps(document)
+
+
+def tries_both_pythons(promise: str) -> bool:
+    return bool(json.loads(promise).get(BOTH_PYTHONS))
+
+
+def predates_both_pythons(promise: str) -> bool:
+    """Return True for a solution of a trial that a release up to 0.10.0 began."""
+    return BOTH_PYTHONS not in json.loads(promise)
+
+
+def must_pass(promise: str) -> bool:
+    """Return True for a solution that must be accepted."""
+    return demand_acceptance(_demands(json.loads(promise)))
+
+
+def timed_tests(promise: str) -> list[re.Pattern[str]]:
+    """Return the tests whose times bound an inferred limit. Releases up to 0.10.0 did not store them."""
+    patterns = json.loads(promise).get(TIMED_TESTS)
+    if patterns is None:
+        return [EVERY_TEST] if must_pass(promise) else []
+    return [re.compile(pattern) for pattern in patterns]
+
+
+def bound_ms(promise: str, verdict: str, details: bytes | None) -> int | None:
+    """Return the lower bound that the times of the single tests give; None if they give none."""
+    judgement = _judgement(verdict, details, None)
+    return lower_bound_ms(timed_tests(promise), judgement) if judgement else None
 
 
 def fallback_language(promise: str) -> str:
@@ -39,16 +75,6 @@ def has_demands(promise: str) -> bool:
 def may_lose_points(promise: str) -> bool:
     """Return True for a correct solution that is as expected even with a part of the points."""
     return list(_demands(json.loads(promise))[:2]) == [ACCEPTED_BY_GRADER, IN_TIME]
-
-
-def must_pass(promise: str) -> bool:
-    """Return True for a solution that is promised to be correct."""
-    demands = _demands(json.loads(promise))
-    return may_lose_points(promise) or any(map(_demands_acceptance, demands))
-
-
-def _demands_acceptance(demand: Demand) -> bool:
-    return demand.results == {Verdict.ACCEPTED} or (demand.permitted == {AC} and not demand.tests)
 
 
 def in_words(promise: str) -> str:

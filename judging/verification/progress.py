@@ -8,13 +8,17 @@ from uuid import UUID
 
 from django.db.models import Count, OuterRef, Q, Subquery
 
-from judging.models import Job, PromiseState, Result, Verification, VerificationItem
-from judging.rules.states import JobState
+from judging.json_documents import read_object
+from judging.models import Delivery, Job, PromiseState, Result, Verification, VerificationItem
+from judging.rules.states import OPEN, JobState
 from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import in_words
 
 IS_CHECK = Q(name=checker_trial.NAME) | Q(name__startswith=wrong_programs.PREFIX)
 """Selects the checker's trial and the wrong programs. They do not count as solutions."""
+MOST_MS = 10**9
+KEEPS_FAILING_FROM = 2
+"""A single failure is usually over with the next lease."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,6 +120,21 @@ def progress(batch: Verification) -> Progress:
     solutions = Counter(row.item.state for row in rows if row.is_solution)
     checks = Counter(row.item.state for row in rows if not row.is_solution)
     return Progress(rows, Tally.of(solutions, failed_checks=checks[PromiseState.BROKEN]))
+
+
+def slowest_ms(result: Result) -> float | None:
+    """Return the time of the slowest test, if the runner has named a credible one."""
+    spent = read_object(result.props).get("timeMs")
+    return spent if isinstance(spent, int | float) and 0 <= spent < MOST_MS else None
+
+
+def repeated_failures(items: Iterable[VerificationItem]) -> dict[str, Delivery]:
+    """Return, by name, the last failed lease of each submission that is still open although its job has failed several times."""
+    names = {item.job: item.name for item in items if item.state == PromiseState.SENT}
+    failed = Delivery.objects.filter(job__in=list(names), job__state__in=OPEN).exclude(failure="")
+    leases = list(failed.order_by("fence"))
+    counts = Counter(lease.job_id for lease in leases)
+    return {names[lease.job_id]: lease for lease in leases if counts[lease.job_id] >= KEEPS_FAILING_FROM}
 
 
 def _expected(item: VerificationItem) -> str:

@@ -4,7 +4,7 @@ import json
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from io import BytesIO
 from pathlib import Path
 from typing import Any
@@ -35,10 +35,11 @@ from judging.verification.languages import declared_languages, runners_for
 from judging.verification.wrong_programs import WrongProgram
 from runners.agent.client.claim import BESIDE, MOST_BESIDE, PROMISE
 from runners.agent.errors import Invalid
-from runners.agent.packages.expected import PYPY, Promised
+from runners.agent.packages.expected import Demand, Promised
 from runners.agent.problem_types import PACKAGE_TYPES
 from runners.agent.rules.file_names import pasted_name
 from runners.agent.rules.language_table import find_language
+from runners.agent.rules.pythons import PYPY, PYTHONS, needs_cpython
 from runners.models import DEFAULT_POOL, pools_of
 
 MOST = 500
@@ -73,6 +74,12 @@ class Wanted:
     languages: tuple[str, ...] = ()
     """The languages that teams can choose; all if there are none. A solution that suits several is judged in one of these."""
 
+    tries_both_pythons: bool = False
+    """True to judge a correct Python solution in both Pythons. It is as expected if it passes in one."""
+
+    is_measuring: bool = False
+    """True if a time limit is to be inferred. A solution then runs every test whose time counts for that."""
+
     tries_checker: bool = False
     """True to also give the package's checker the answers themselves, and garbled ones. The package then needs no submissions."""
 
@@ -98,6 +105,7 @@ class _Kept:
     promised: Promised
     files: tuple[tuple[str, str, UUID], ...] = ()
     note: str = ""
+    in_both_pythons: bool = False
 
 
 def preview(version: ProblemVersion, *, config: str = "", pools: tuple[str, ...] = ()) -> Preview:
@@ -125,7 +133,7 @@ def begin(version: UUID, *, by: str, wanted: Wanted) -> UUID:
     # The sweep looks for PyPy when it sends a solution in.
     available = {PYPY}.intersection(wanted.languages or {PYPY})
     with _opened(row, wanted, available) as promised:
-        kept = [_keep(one) for one in promised]
+        kept = sorted((_keep(one, wanted) for one in promised), key=_urgency)
     if wanted.tries_checker:
         kept.insert(0, _keep_checker_trial())
     kept += map(_keep_wrong_program, wanted.wrong_programs)
@@ -170,7 +178,12 @@ def _opened(
         raise StorageUnavailable(f"The package cannot be unpacked here: {error.strerror}.") from error
 
 
-def _keep(promised: Promised) -> _Kept:
+def _urgency(kept: _Kept) -> tuple[bool, bool]:
+    """Put the correct solutions first. The very first is the one that a new problem's submissions wait for."""
+    return not kept.promised.is_correct, bool(kept.note)
+
+
+def _keep(promised: Promised, wanted: Wanted) -> _Kept:
     """Store its files, the one to start from first. What cannot travel is left out with a note, or not needed."""
     if promised.language is None:
         return _Kept(promised, note="there is no language for it")
@@ -186,11 +199,20 @@ def _keep(promised: Promised) -> _Kept:
             # An empty file beside others is as good as none; an empty source is nothing to judge.
             if not place:
                 return _Kept(promised, note="its source is empty")
-    if promised.is_about_tests:
+    for_runner = promised if wanted.is_measuring else replace(promised, timed_tests=())
+    if for_runner.is_about_tests or for_runner.timed_tests:
         # The runner stops at the test that decides the verdict, unless a later one decides whether the promise is kept.
-        promise = store(BytesIO(stored(promised).encode()), name=PROMISE_NAME, most_bytes=settings.LIMITS.upload_bytes)
+        promise = store(BytesIO(stored(for_runner).encode()), name=PROMISE_NAME, most_bytes=settings.LIMITS.upload_bytes)
         files.append((PROMISE, PROMISE_NAME, promise.id))
-    return _Kept(promised, tuple(files))
+    return _Kept(promised, tuple(files), in_both_pythons=wanted.tries_both_pythons and _suits_both_pythons(promised))
+
+
+def _suits_both_pythons(promised: Promised) -> bool:
+    """Return True for a solution that may be correct, and that would go to PyPy if that were the problem's default."""
+    may_be_correct = promised.is_correct or all(demand == Demand() for demand in promised.demands)
+    if promised.language not in PYTHONS or not may_be_correct:
+        return False
+    return not any(needs_cpython(path.read_bytes()) for path in promised.files.values())
 
 
 def _keep_checker_trial() -> _Kept:
@@ -249,7 +271,7 @@ def _write(batch: Verification, kept: Sequence[_Kept]) -> None:
 def _item(batch: Verification, kept: _Kept) -> VerificationItem:
     state = PromiseState.SKIPPED if kept.note else PromiseState.WAITING
     language = kept.promised.language or ""
-    promise = storable(stored(kept.promised))
+    promise = storable(stored(kept.promised, in_both_pythons=kept.in_both_pythons))
     return VerificationItem(
         verification=batch,
         name=storable(kept.promised.name)[:PROMISED_LENGTH],

@@ -29,6 +29,8 @@ EXCEPTIONS = (
     "tests/contests/changes/test_same_question.py",
     # Each imports a problem, and guards its verdicts.
     "tests/contests/problems/test_holds.py",
+    # It guards a verdict, and needs a whole trial for that.
+    "tests/contests/problems/test_default_python.py::test_a_solution_that_passes_only_in_pypy",
     # The journeys.
     "tests/judging/channel/test_agent.py",
     "tests/system/browser/test_team.py",

@@ -27,7 +27,6 @@ from contests.admin.contest.plain_forms import TIMES, ActivityForm
 from contests.admin.contest.rounds import PartForm, RoundInline, save_part
 from contests.admin.contest.times import AddMinutesForm, ChangeTimesForm, CountLateForm, EndNowForm, RevealForm, StartNowForm
 from contests.admin.contest.weeks import WeekForm
-from contests.admin.problems.python_limits import LeavePythonForm
 from contests.admin.runners.pool_fields import PoolFieldsMixin, RetagContestForm, ability, following
 from contests.admin.runners.reservation import GiveRunnersBackForm, ReserveRunnersForm, has_room
 from contests.admin.shared.consequences import revealed_in_words
@@ -115,7 +114,6 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
         "count_late",
         "add_part",
         "add_week",
-        "leave_python",
         "print_passwords",
         "reveal",
         "make_public",
@@ -345,17 +343,6 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     def count_late(self, request: HttpRequest, contest: Activity, form: CountLateForm) -> str:
         counted = form.save().counted
         return f"{many(counted, 'late submission')} {'counts' if counted == 1 else 'count'} now."
-
-    @dialog_action(
-        description="Leave Python 3 as it is",
-        permissions=["contests.change_assignment"],
-        help_text="No limit changes. A correct program can then get Time limit in Python 3, although it would pass in PyPy.",
-        form_submit_text="Leave it",
-        form_class=LeavePythonForm,
-    )
-    def leave_python(self, request: HttpRequest, contest: Activity, form: LeavePythonForm) -> str:
-        form.save()
-        return "Python 3 keeps the same time limits as PyPy."
 
     @dialog_action(
         description="New passwords for all $teams",

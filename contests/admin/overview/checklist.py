@@ -13,7 +13,6 @@ from config.shared.admin import html
 from contests.access import is_frozen, who_sees_the_scoreboard, window_of
 from contests.admin.overview.attention import serves
 from contests.admin.problems.doubts import doubt_check
-from contests.admin.problems.python_limits import python_checks
 from contests.admin.problems.rows import DOUBTFUL, Row, tried, unused_points
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.matters import BUSY, DONE, TO_DO, WARNING, WRONG, Check
@@ -50,7 +49,6 @@ def before_start(viewer: Viewer, rows: Sequence[Row], *, doubt: str = "") -> lis
         *_problems(viewer.contest, rows, steps),
         *_scoring(viewer.contest, rows),
         *_solutions(viewer.contest, rows),
-        *python_checks(viewer.contest, rows),
         *_teams(viewer.contest, steps),
         machines,
         *_languages(viewer.contest),

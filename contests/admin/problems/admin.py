@@ -4,6 +4,7 @@ import json
 from typing import Any
 
 from django.contrib import admin
+from django.db import transaction
 from django.http import HttpRequest
 from django.urls import reverse
 from django.utils.html import format_html
@@ -28,7 +29,7 @@ from contests.admin.shared.page import sight_of
 from contests.admin.shared.with_jury_page import JuryPageMixin
 from contests.models import Assignment
 from contests.pools import routing
-from contests.problems import hidden_output
+from contests.problems import hidden_output, trials
 from contests.problems import packages as problem_packages
 from contests.problems.holds import answer
 from contests.problems.limits import limits_of
@@ -150,6 +151,8 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
     )
     def adjust(self, request: HttpRequest, assignment: Assignment, form: AdjustProblemForm) -> str:
         problem_packages.adjust(assignment, form.cleaned_data)
+        if "seconds" in form.changed_data:
+            _try_new_limit(request, assignment)
         return f"Problem {form.cleaned_data['letter']} was changed."
 
     @dialog_action(
@@ -186,6 +189,7 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
         seconds = float(form.cleaned_data["seconds"])
         with one_transaction():
             problem_packages.set_time_limit(assignment, seconds)
+        _try_new_limit(request, assignment)
         return f"Problem {assignment.slug} has a time limit of {seconds:g} s."
 
     @dialog_action(
@@ -264,3 +268,9 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
     def remove(self, request: HttpRequest, assignment: Assignment, form: ReasonForm) -> str:
         problem_packages.remove(assignment)
         return f"Problem {assignment.slug}, {assignment.problem.title}, was removed from the contest."
+
+
+def _try_new_limit(request: HttpRequest, assignment: Assignment) -> None:
+    """The limit decides which Python is the default. A trial stores files, so it begins only once the change is saved."""
+    saved = Assignment.objects.select_related("lane", "round__activity").filter(id=assignment.id)
+    transaction.on_commit(lambda: trials.prove(saved.get(), by=actor(request)), robust=True)

@@ -175,6 +175,8 @@ def _is_tried(row: Row) -> bool:
         return has_result or bool(row.fault) or not trials.can_be_tried(row.statement)
     if row.needs_limit:
         return not row.can_measure or bool(row.proposal.seconds)
+    if row.lacks_cpython_trial:
+        return False
     return row.tally is not None and (row.tally.open > 0 or row.tally.kept == row.tally.total)
 
 

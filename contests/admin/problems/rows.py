@@ -32,16 +32,20 @@ from contests.site.viewer import Viewer
 from contests.submissions.details import Test, tests_of
 from judging.errors import StorageUnavailable
 from judging.models import Job, ProblemVersion, PromiseState, VerificationItem
-from judging.text import many
+from judging.text import cut, many
 from judging.verification import Tally, checker_trial, wrong_programs
-from judging.verification.expected import has_demands
+from judging.verification.expected import has_demands, must_pass, predates_both_pythons
+from judging.verification.progress import repeated_failures
 from runners.agent.packages.formats import KINDS
+from runners.agent.rules.pythons import PYPY
 from runners.agent.rules.verdicts import Verdict
 
 STATEMENT_WARNINGS = {State.MISSING: "no statement", State.CONVERTING: "converting the statement", State.INCOMPLETE: "incomplete statement"}
 DOUBTFUL = "waits for your answer"
 MEASURED_LIMIT = "The package names no time limit, so the jury's solutions were timed for it."
+PYPY_BY_DEFAULT = "Python programs run in PyPy 3 by default, because a correct solution passed only there."
 TRIAL_BEGINS_WITHIN = timedelta(minutes=1)
+FAILURE_LENGTH = 150
 LIMIT_AT = 60
 """Where the chart draws the time limit, in percent of its width."""
 
@@ -93,7 +97,26 @@ class Row(Review):
         if self.untried_program:
             program = "tests" if self.statement.runs_unit_tests else self.statement.own_program
             return f"{program or 'judge'} not tried"
+        return self._lacking_in_trial
+
+    @property
+    def _lacking_in_trial(self) -> str:
+        if self.lacks_cpython_trial:
+            return "Python 3 not tried"
         return "wrong programs not tried" if self.lacks_wrong_programs else ""
+
+    @property
+    def lacks_cpython_trial(self) -> bool:
+        """Return True if its correct solutions were last tried only in PyPy, as earlier releases did."""
+        in_pypy = [item for item in self.items if item.language == PYPY and must_pass(item.promise)]
+        return any(predates_both_pythons(item.promise) for item in in_pypy)
+
+    @cached_property
+    def trial_failure(self) -> str:
+        """Return why a solution keeps getting no verdict; empty if none does."""
+        for name, lease in repeated_failures(self.items).items():
+            return f"The trial of {name} keeps failing: {cut(lease.failure, FAILURE_LENGTH)}"
+        return ""
 
     @property
     def lacks_wrong_programs(self) -> bool:
@@ -186,7 +209,8 @@ class Row(Review):
         """Return the checked warnings, and all else that was dropped, cut or guessed."""
         checked = [f"Checked: {warning}" for warning in self.warnings if warning not in self.urgent_notes]
         others = [one.sentence for one in self.findings if one.gravity != "warning"]
-        return [*checked, *self._notes_on_limit, *self.readability.notes, *others]
+        of_python = [PYPY_BY_DEFAULT] if self.task.prefers_pypy else []
+        return [*checked, *of_python, *self._notes_on_limit, *self.readability.notes, *others]
 
     @cached_property
     def _notes_on_limit(self) -> list[str]:
@@ -263,7 +287,7 @@ class Row(Review):
 
 def rows_of(contest: Activity) -> list[Row]:
     """Return the problems in their order."""
-    tasks = list(assignments_of(contest).select_related("lane", "round__activity"))
+    tasks = list(assignments_of(contest).select_related("lane", "round__activity", "pypy_by_default"))
     reviews = reviews_of(tasks)
     generating: dict[UUID, Generating] = {}
     for find in GENERATING:

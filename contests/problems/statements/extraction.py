@@ -125,7 +125,7 @@ def _limits(package: Any) -> Statement:
     statement = replace(_with_notes(package.notes), tests=len(all_tests(package)))
     statement = _with_programs(_with_scoring(statement, package), package)
     if isinstance(limits := getattr(package, "limits", None), PackageLimits):
-        statement = replace(statement, time_factor=max(limits.multiplier, 1.0), time_step=max(limits.resolution_s, 0.001))
+        statement = replace(statement, time_factor=max(limits.multiplier, 1.0), time_step=limits.resolution_s)
         statement = replace(statement, own_factors=package.declared.limit_factors.own_times)
     else:
         statement = replace(statement, override_limits=package.config.allowance.override_limits)

@@ -40,6 +40,9 @@ document.addEventListener("DOMContentLoaded", () => {
   const earlierDraft = ownDraft.replace(pageDraft, () => form.dataset.earlierDraft);
   // Most teams write in one language: the one used last is chosen on all their pages.
   const usualLanguage = `assize-language:${pageDraft.split("/")[0]}:${teamTag}`;
+  // Each problem has its own default among the Pythons, which only a team's own choice replaces.
+  const usualPython = `${usualLanguage}:python`;
+  let ownPython = "";
 
   // Files
 
@@ -100,7 +103,20 @@ document.addEventListener("DOMContentLoaded", () => {
     showNote();
   }
 
+  const isPython = (id) => (endings[".py"] ?? []).includes(id);
+  const defaultPython = () => offeredLanguages().find(isPython);
+
+  function followDefaultPython() {
+    const { proposed } = form.elements;
+    proposed.value = "";
+    if (!isPython(language.value)) return;
+    if (offeredLanguages().includes(ownPython)) language.value = ownPython;
+    // The server may still take Python 3 for a program that PyPy cannot run.
+    else language.value = proposed.value = defaultPython();
+  }
+
   function showNote() {
+    followDefaultPython();
     language.parentElement.hidden = !offeredLanguages().length;
     for (const note of form.querySelectorAll("[data-note-of]")) note.hidden = note.dataset.noteOf !== language.value;
   }
@@ -244,10 +260,12 @@ document.addEventListener("DOMContentLoaded", () => {
   }
 
   async function restore() {
+    const isProposed = language.value === form.elements.proposed.value;
+    // The server begins with another Python than the default only if the team's earlier program had that one.
+    const hasOtherPython = isPython(language.value) && language.value !== defaultPython();
+    ownPython = hasOtherPython ? language.value : (localStorage.getItem(usualPython) ?? "");
     // The server's proposal gives way to what the team chose last in this browser.
-    const { proposed } = form.elements;
-    if (language.value === proposed.value) chooseLanguage(localStorage.getItem(usualLanguage));
-    proposed.value = "";
+    if (isProposed) chooseLanguage(localStorage.getItem(usualLanguage));
     // The server gives an old program as it was sent, and a refused one back. The latter is newer than a draft.
     const isRefused = code.defaultValue && !query.has("edit");
     // What somebody typed before the scripts arrived goes below the draft, which they could not see yet.
@@ -428,6 +446,10 @@ document.addEventListener("DOMContentLoaded", () => {
   file.addEventListener("change", takeFiles);
   problem.addEventListener("change", showTarget);
   language.addEventListener("change", () => {
+    if (isPython(language.value)) {
+      ownPython = language.value;
+      remember(usualPython, ownPython === defaultPython() ? "" : ownPython);
+    }
     showNote();
     colour();
     if (file.files.length) return;

@@ -1,12 +1,12 @@
 """`agent verify PACKAGE`: judge the jury's own submissions and compare with what is promised of them.
 
-Where a package says no time limit, one is found from its accepted submissions first.
+Where a package says no time limit, one is inferred from the submissions first.
 """
 
 import contextlib
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TextIO
 
@@ -20,12 +20,14 @@ from runners.agent.packages.archive import packed
 from runners.agent.packages.examples import promised_by, thoroughly
 from runners.agent.packages.expected import Promised
 from runners.agent.packages.formats import KINDS, Readable, type_of, unpacked
+from runners.agent.packages.icpc.limits import PackageLimits
 from runners.agent.packages.icpc.package import Package as IcpcPackage
 from runners.agent.programs.cache import Cache
 from runners.agent.programs.compilation import Source
 from runners.agent.programs.executor import Executor
 from runners.agent.programs.precompiled import Precompiler, precompilers_for
 from runners.agent.programs.tools import Tools
+from runners.agent.rules.inferred_limit import EVERY_TEST, TimedTests, inferred_ms, lower_bound_ms, misses_timed_tests
 from runners.agent.rules.judgement import Judgement, Submission
 from runners.agent.rules.language_table import languages
 from runners.agent.rules.languages import Toolchains, find_toolchains
@@ -36,7 +38,7 @@ from runners.agent.sandbox.memfd import Blob, holding
 
 EXIT_AS_PROMISED, EXIT_DIFFERENT = 0, 1
 GENEROUS_MS = 60_000
-"""For finding out how long accepted submissions take, where a package says no time limit."""
+"""For finding out how long submissions take, where a package says no time limit."""
 
 
 def never() -> bool:
@@ -94,27 +96,52 @@ class Verification:
     problem_type: str
     out: TextIO
     all_tests: bool = False
-    slowest_ms: int = 0
-    slowest_language: str = ""
     skipped: int = 0
+    measured: dict[str, Judgement] = field(default_factory=dict)
+    """By name, the judgements that an inferred limit cannot change, because it leaves time for all their tests."""
 
     def all(self, promised: list[Promised]) -> int:
         self._precompile(promised)
         faults = self._inputs()
         over: dict[str, Any] = {}
-        accepted, others = [one for one in promised if one.accepted], [one for one in promised if not one.accepted]
-        unlimited = isinstance(self.package, IcpcPackage) and self.package.limits.time_ms is None
-        different = self._each(accepted, {"limits": {"timeMs": GENEROUS_MS}} if unlimited else over)
-        if unlimited and isinstance(self.package, IcpcPackage):
-            found = self.package.limits.inferred_ms(self.slowest_ms)
-            slowest = f"{self.slowest_ms} ms in {self.slowest_language}" if self.slowest_language else f"{self.slowest_ms} ms"
-            self.out.write(f"note: no time limit is said; {found} ms by the slowest accepted submission, of {slowest}\n")
-            over = {"limits": {"timeMs": found}}
-        different += self._each(others, over)
+        if isinstance(self.package, IcpcPackage) and self.package.limits.time_ms is None:
+            over = {"limits": {"timeMs": self._infer_limit(promised, self.package.limits)}}
+        different = sum(not self._one(one, over) for one in promised)
         faults += self._bad(rude_programs.not_borne(self.executor, self.package, self.problem_type, over))
         kept = len(promised) - self.skipped - different
         self.out.write(f"{kept} as expected, {different} not{f', {self.skipped} not judged' if self.skipped else ''}\n")
         return EXIT_DIFFERENT if faults or different or self.skipped == len(promised) else EXIT_AS_PROMISED
+
+    def _infer_limit(self, promised: list[Promised], limits: PackageLimits) -> int:
+        """Time the submissions that may not run out of time, and say which limit follows."""
+        has_correct = any(one.is_correct and one.timed_tests for one in promised)
+        times = []
+        for one in filter(self._has_language, promised):
+            # If no submission is marked as correct, those that are accepted stand in.
+            stands_in = not (has_correct or one.timed_tests or one.too_slow)
+            if one.timed_tests or stands_in:
+                # It is told when the submission is judged again.
+                with contextlib.suppress(InfrastructureFailure):
+                    times.append((self._measure(one) or 0, one))
+        slowest_ms, slowest = max(times, key=lambda pair: pair[0], default=(0, None))
+        found = inferred_ms(slowest_ms, multiplier=limits.multiplier, resolution_s=limits.resolution_s)
+        name = slowest.name if slowest and not slowest.is_correct else "the slowest accepted submission"
+        language = f" in {slowest.language}" if slowest else ""
+        self.out.write(f"note: no time limit is said; {found} ms by {name}, of {slowest_ms} ms{language}\n")
+        return found
+
+    def _measure(self, promise: Promised) -> int | None:
+        """Return the time that a submission needs; None if it gives no bound."""
+        over = {"limits": {"timeMs": GENEROUS_MS}}
+        judgement = self._decided(promise, over, timed_tests=promise.timed_tests)
+        if EVERY_TEST in promise.timed_tests:
+            self.measured[promise.name] = judgement
+        if not promise.timed_tests and judgement.verdict is Verdict.ACCEPTED:
+            return lower_bound_ms([EVERY_TEST], judgement)
+        return lower_bound_ms(promise.timed_tests, judgement)
+
+    def _has_language(self, promise: Promised) -> bool:
+        return promise.language in {*self.executor.tools.toolchains.languages, output_only.LANGUAGE}
 
     def _precompile(self, promised: list[Promised]) -> None:
         """Make the precompiled files that enough of the submissions can use. One that cannot be made only costs time."""
@@ -140,35 +167,34 @@ class Verification:
         self.out.writelines(f"BAD  {sentence}\n" for sentence in found)
         return len(found)
 
-    def _each(self, promised: list[Promised], over: Mapping[str, Any]) -> int:
-        return sum(not self._one(one, over) for one in promised)
-
     def _one(self, promise: Promised, over: Mapping[str, Any]) -> bool:
         """Judge one and say how it went; whether it kept its promise."""
-        if promise.language not in {*self.executor.tools.toolchains.languages, output_only.LANGUAGE}:
+        if not self._has_language(promise):
             self.out.write(f"skip {promise.name}: not judged, there is no language for it on this machine\n")
             self.skipped += 1
             return True
         try:
-            judgement = self._decided(promise, over)
+            judgement = self.measured.get(promise.name) or self._decided(promise, over)
             self.out.writelines(f"warning: {promise.name}: {sentence}\n" for sentence in self._margins(promise, judgement))
         except InfrastructureFailure as failure:
             self.out.write(f"BAD  {promise.name}: {failure}\n")
             return False
         return self._say(promise, judgement)
 
-    def _decided(self, promise: Promised, over: Mapping[str, Any]) -> Judgement:
-        """Judge as many tests as the promise needs."""
+    def _decided(self, promise: Promised, over: Mapping[str, Any], *, timed_tests: TimedTests = ()) -> Judgement:
+        """Judge as many tests as the promise needs, and those that are to be timed."""
         judgement = self._judged(promise, thoroughly(self.problem_type, over) if self.all_tests else over)
-        return self._judged(promise, thoroughly(self.problem_type, over)) if promise.is_open(judgement) else judgement
+        if promise.is_open(judgement) or misses_timed_tests(timed_tests, judgement):
+            return self._judged(promise, thoroughly(self.problem_type, over))
+        return judgement
 
     def _margins(self, promise: Promised, judgement: Judgement) -> Iterator[str]:
         """Say if a submission is closer to the time limit than 2025-09 allows. A too slow one is judged again with more time."""
         if not isinstance(self.package, IcpcPackage) or not self.package.metadata.version.is_new or promise.check(judgement):
             return
         limits, limit_ms = self.package.limits, judgement.limits.time_ms
-        slowest = max((one.time_ms for one in judgement.tests if one.verdict is not Verdict.TIME_LIMIT), default=0)
-        if promise.accepted and slowest * limits.multiplier > limit_ms:
+        slowest = lower_bound_ms(promise.timed_tests, judgement) or 0
+        if slowest * limits.multiplier > limit_ms:
             takes = f"takes {slowest} ms in {promise.language}"
             yield f"{takes}, which leaves no margin of {limits.multiplier:g} below the time limit of {limit_ms} ms"
         longer_ms = min(round(limit_ms * limits.slow_multiplier), MAX_TIME_MS)
@@ -188,8 +214,6 @@ class Verification:
     def _say(self, promise: Promised, judgement: Judgement) -> bool:
         broken = promise.check(judgement)
         slowest = max((one.time_ms for one in judgement.tests), default=0)
-        if promise.accepted and slowest >= self.slowest_ms:
-            self.slowest_ms, self.slowest_language = slowest, str(promise.language)
         said = f"{judgement.verdict}, {judgement.score:g} of {judgement.max_score:g}, {slowest} ms in {promise.language}"
         self.out.write(f"{'BAD ' if broken else 'ok  '} {promise.name}: {said}{''.join(f'; {one}' for one in broken)}\n")
         if any(UNREAD in one.log for one in judgement.tests):

@@ -3,6 +3,7 @@
 import contextlib
 import json
 import math
+import re
 from collections.abc import Mapping
 from typing import Any
 
@@ -12,9 +13,10 @@ from runners.agent.engines.table import ENGINES
 from runners.agent.jobs.files import cached_package, in_memory, opened
 from runners.agent.jobs.kind import Fetch, HeldJob, JobKind
 from runners.agent.packages.examples import thoroughly
-from runners.agent.packages.expected import CHECKER_TRIAL, Demand
+from runners.agent.packages.expected import CHECKER_TRIAL, TIMED_TESTS, Demand
 from runners.agent.programs.executor import Executor
 from runners.agent.rules.details import compilation, details, log
+from runners.agent.rules.inferred_limit import misses_timed_tests
 from runners.agent.rules.judgement import Judged, Judgement
 from runners.agent.rules.verdicts import Verdict
 from runners.agent.text import printable
@@ -51,8 +53,7 @@ class VerdictKind(JobKind):
                 manifest.check()
                 return _report_of_checker(problem_type, findings)
             judgement = engine.judge(package, config, submission)
-            # Tests that were not run can decide whether the jury's promise is kept.
-            if any(Demand.read(one).is_open(judgement) for one in promise.get("demands", ())):
+            if _needs_all_tests(promise, judgement):
                 engine.evidence.forget()
                 executor.repeat.allow()
                 executor.is_timed = False
@@ -85,6 +86,13 @@ def _promise(job: HeldJob) -> dict[str, Any]:
         return {}
     with in_memory(job.claim.promise, job.fetch) as blob:
         return dict(json.loads(blob.read()))
+
+
+def _needs_all_tests(promise: dict[str, Any], judgement: Judgement) -> bool:
+    """Return True if tests that were not run can decide whether the jury's promise is kept, or which time limit is inferred."""
+    is_open = any(Demand.read(one).is_open(judgement) for one in promise.get("demands", ()))
+    timed_tests = [re.compile(names) for names in promise.get(TIMED_TESTS, ())]
+    return is_open or misses_timed_tests(timed_tests, judgement)
 
 
 def _report_of_checker(problem_type: str, findings: Findings) -> dict[str, Any]:

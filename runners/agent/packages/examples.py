@@ -7,6 +7,7 @@ underscores: `accepted`, `wrong_answer`, `time_limit_exceeded`, …; an ICPC pac
 import contextlib
 import tempfile
 from collections.abc import Container, Iterator, Mapping
+from dataclasses import replace
 from pathlib import Path
 from typing import IO, Any
 
@@ -16,6 +17,7 @@ from runners.agent.packages.formats import KINDS, Readable, unpacked
 from runners.agent.packages.icpc.examples import examples, usable_pypy
 from runners.agent.packages.icpc.package import Package as IcpcPackage
 from runners.agent.packages.standard_io.package import Package
+from runners.agent.rules.inferred_limit import EVERY_TEST
 from runners.agent.rules.language_table import find_language, language_of
 from runners.agent.rules.verdicts import Verdict
 
@@ -74,7 +76,8 @@ def plainly_promised(package: Package) -> list[Promised]:
 
 
 def _submission(path: Path, language: str | None, promise: str) -> Promised:
-    return Promised(f"{path.parent.name}/{path.name}", path.name, {path.name: path}, language, *_promise(promise))
+    promised = Promised(f"{path.parent.name}/{path.name}", path.name, {path.name: path}, language, *_promise(promise))
+    return replace(promised, timed_tests=(EVERY_TEST,)) if promised.is_correct else promised
 
 
 def _named_language(name: str) -> str | None:

@@ -4,7 +4,7 @@ A promise is a list of demands, which travel as JSON: whoever asks for a verific
 """
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Self
@@ -26,8 +26,8 @@ CLASSES = {
 
 WORDS = {AC: Verdict.ACCEPTED, WA: Verdict.WRONG_ANSWER, TLE: Verdict.TIME_LIMIT, RTE: Verdict.RUNTIME_ERROR}
 
-PYPY = "pypy3"
-"""The language that judges the jury's Python solutions where a runner has it."""
+TIMED_TESTS = "timedTests"
+"""In a promise, the patterns of the tests whose times bound an inferred time limit. A runner that gets them runs all of those."""
 
 CHECKER_TRIAL = "checkerTrial"
 """In a job's promise, it asks to try the package's checker in place of the source. In the report's props, it has the findings."""
@@ -167,6 +167,13 @@ ACCEPTED_BY_GRADER = Demand(results=frozenset({Verdict.ACCEPTED, Verdict.PARTIAL
 IN_TIME = Demand(permitted=ALL - {TLE})
 
 
+def demand_acceptance(demands: Sequence[Demand]) -> bool:
+    """Return True if these are the demands on a correct solution."""
+    if list(demands[:2]) == [ACCEPTED_BY_GRADER, IN_TIME]:
+        return True
+    return any(one.results == {Verdict.ACCEPTED} or (one.permitted == {AC} and not one.tests) for one in demands)
+
+
 @dataclass(frozen=True, slots=True)
 class Promised:
     """One submission of the jury's."""
@@ -183,14 +190,18 @@ class Promised:
     unclear: str = ""
     """Why the promise cannot be understood, in a sentence. Such a promise is always broken."""
 
-    accepted: bool = False
-    """True for a submission that must stay within the time limit."""
+    timed_tests: tuple[re.Pattern[str], ...] = ()
+    """The tests on which it must stay within the time limit."""
 
     too_slow: bool = False
-    """True for a submission that must be well over it."""
+    """True for a submission that must be well over the time limit."""
 
     fallback_language: str = ""
     """The language to use if no runner has `language`: CPython, where PyPy was preferred."""
+
+    @property
+    def is_correct(self) -> bool:
+        return demand_acceptance(self.demands)
 
     @property
     def is_about_tests(self) -> bool:

@@ -45,6 +45,7 @@ _KINDS = {
         "jury_program",
         "name of the source",
         "only diff",
+        "other Python",
         "signature grader",
         "stray checker",
         "unbuffered programs",

@@ -43,7 +43,17 @@ COPIED = {
     },
     ContestOptions: set(OPTIONS),
     Round: {"position", "title", "opens_at", "closes_at", "pools", "Assignment", "WindowLength", "LatePeriod"},
-    Assignment: {*PROBLEM_SETTINGS, "problem_id", "version_id", "slug", "position", "HiddenOutput", "StatementPdf", "AssignmentProfile"},
+    Assignment: {
+        *PROBLEM_SETTINGS,
+        "problem_id",
+        "version_id",
+        "slug",
+        "position",
+        "HiddenOutput",
+        "PyPyByDefault",
+        "StatementPdf",
+        "AssignmentProfile",
+    },
 }
 NEW_OR_LEFT_BEHIND = {
     *("id", "slug", "title", "created_at", "activity_id", "round_id", "lane_id", "joining_code", "sheet_made_at", "OwnJudge"),

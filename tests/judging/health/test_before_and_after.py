@@ -266,7 +266,7 @@ def test_account_jobs_and_table_have_the_same_waits(site, operator):
 def test_health_folds_a_crisis_and_scripts_get_all_of_it(site, operator):
     site.play(2, sending=["hall"])
     queue.revoke(runners("hall").exclude(id__in=site.held)[0].id, by="user:1", reason="old")
-    selected = {"action": "pause_many", "confirmed": "1", "_selected_action": [one.id for one in runners("hall")]}
+    selected = {"action": "pause_many", "confirmed": "1", "anyway": "on", "_selected_action": [one.id for one in runners("hall")]}
     operator.post("/admin/runners/runner/", selected)
     [answer] = told(operator)
     assert answer.endswith("(1 skipped: revoked).")

@@ -11,8 +11,8 @@ from runners.agent.engines.verify import verify
 from runners.agent.packages.expected import Demand
 from runners.agent.packages.icpc.examples import examples
 from runners.agent.packages.icpc.expected import by_tags, glob
-from runners.agent.packages.icpc.limits import PackageLimits
 from runners.agent.packages.icpc.package import read_package
+from runners.agent.rules.inferred_limit import inferred_ms
 from runners.agent.rules.judgement import Group, GroupScore, Judged, Judgement, RunLimits
 from runners.agent.rules.judgement import Test as PackageTest
 from runners.agent.rules.verdicts import Verdict
@@ -159,10 +159,10 @@ def test_the_time_limit_must_be_long_enough_for_whatever_may_not_be_too_slow(pro
     ]
     files = {f"submissions/{name}": ADD for name in names}
 
-    bound = [name for name in names if promised(new(**files, **{"submissions/submissions.yaml": rules}), name).accepted]
+    bound = [name for name in names if promised(new(**files, **{"submissions/submissions.yaml": rules}), name).timed_tests]
 
     assert bound == ["accepted/a.py", "wrong_answer/b.py", "brute_force/quick.py"]
-    assert not promised(legacy(**files), "wrong_answer/b.py").accepted, "the legacy format looks at accepted ones only"
+    assert not promised(legacy(**files), "wrong_answer/b.py").timed_tests, "the legacy format looks at accepted ones only"
 
 
 RULES = """accepted/slow.py:
@@ -220,11 +220,8 @@ def test_languages_and_entries_are_told_or_found(promised):
 
 
 def test_a_time_limit_is_inferred_as_the_format_says():
-    def limits(multiplier, resolution_s=1.0):
-        return PackageLimits(None, 1, 1, None, 2, multiplier, resolution_s)  # type: ignore[arg-type]
-
-    assert [limits(5.0).inferred_ms(ms) for ms in (1, 200, 201, 1000)] == [1000, 1000, 2000, 5000]
-    assert limits(2.0, 0.1).inferred_ms(130) == 300
+    assert [inferred_ms(ms, multiplier=5, resolution_s=1) for ms in (1, 200, 201, 1000)] == [1000, 1000, 2000, 5000]
+    assert inferred_ms(130, multiplier=2, resolution_s=0.1) == 300
 
 
 @pytest.fixture
@@ -363,3 +360,30 @@ def test_correct_allows_a_part_of_the_points_only_beside_a_promised_score(score_
 )
 def test_a_promise_is_worded_with_the_verdicts_names(demand, words):
     assert str(demand) == words
+
+
+def busy(seconds, *, on_sum, answer="n"):
+    """A program that takes so long on the test with this sum."""
+    return (
+        f"import time\nn = sum(map(int, input().split()))\nwhile n == {on_sum} and time.process_time() < {seconds}: pass\nprint({answer})"
+    )
+
+
+@pytest.mark.exhaustive
+@pytest.mark.box
+@pytest.mark.parametrize(
+    ("name", "source", "rules", "limit"),
+    [
+        ("wrong_answer/b.py", busy(1.2, on_sum=9, answer=0), "{}", 3000),
+        ("accepted/b.py", busy(1.2, on_sum=9), "accepted/b.py: {use_for_time_limit: false}", 1000),
+        ("time_limit_exceeded/b.py", busy(2.5, on_sum=9), "time_limit_exceeded/b.py: {sample: {permitted: [AC]}}", 1000),
+    ],
+    ids=["wrong", "left out", "right on some tests"],
+)
+def test_the_inferred_limit_is_the_format_s(verified, name, source, rules, limit):
+    files = {"problem.yaml": "problem_format_version: 2025-09\nname: Sum", "data/secret/9.in": "4 5\n", "data/secret/9.ans": "9\n"}
+
+    code, said = verified(new(**files, **{f"submissions/{name}": source, "submissions/submissions.yaml": rules}))
+
+    assert f"no time limit is said; {limit} ms" in said
+    assert code == (1 if name.startswith("accepted") else 0), said

@@ -46,7 +46,7 @@ LEFT_OUT = {
     "It is the jury's own work on a problem": """
         contests_assignment_generate_again contests_assignment_try_solution judging_problem_image_key judging_problemversion_verify
         judging_verification_cancel jury_drop_cancel jury_drop_hide jury_edit_draft jury_edit_preview jury_edit_upload jury_leave_out
-        contests_activity_leave_python jury_measure jury_try jury_write_draft jury_write_preview jury_write_upload
+        jury_measure jury_try jury_write_draft jury_write_preview jury_write_upload
     """,
     "It is about accounts or messages, and shares no row with runners, pools or senders": """
         auth_group_add auth_group_change auth_group_delete auth_user_add auth_user_change auth_user_decide_many auth_user_set_owner_many

@@ -2,13 +2,13 @@
 
 import json
 import re
-from collections.abc import Container, Iterable, Mapping
+from collections.abc import Container, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 from runners.agent.errors import Invalid
-from runners.agent.packages.expected import ACCEPTED_BY_GRADER, ALL, IN_TIME, PYPY, TLE, Demand, Promised
+from runners.agent.packages.expected import ACCEPTED_BY_GRADER, ALL, IN_TIME, TLE, Demand, Promised, demand_acceptance
 from runners.agent.packages.icpc.data import SAMPLE
 from runners.agent.packages.icpc.expected import ACCEPTED, MAX_GLOBS, by_folder, by_map, by_score, by_tags, glob
 from runners.agent.packages.icpc.grading import ALWAYS
@@ -16,27 +16,21 @@ from runners.agent.packages.icpc.package import Package
 from runners.agent.packages.icpc.validators import entry_first
 from runners.agent.packages.output_only import LANGUAGE
 from runners.agent.packages.python_2 import needs_python_2
+from runners.agent.rules.inferred_limit import EVERY_TEST
 from runners.agent.rules.language_table import find_language, language_of
 from runners.agent.rules.languages import Language
+from runners.agent.rules.pythons import PYPY, needs_cpython
 from runners.agent.rules.validation import overlay
 from runners.agent.rules.yaml_documents import parse_yaml
 
 YAML = "submissions/submissions.yaml"
 JSON = ("submissions.json", "submissions/submissions.json")
-OWN_KEYS = frozenset(
-    {"language", "entrypoint", "authors", "model_solution", "permitted", "required", "score", "message", "use_for_time_limit"}
-)
+USE_FOR_LIMIT = "use_for_time_limit"
+OWN_KEYS = frozenset({"language", "entrypoint", "authors", "model_solution", "permitted", "required", "score", "message", USE_FOR_LIMIT})
 OF_VERDICTS = frozenset({"permitted", "required", "message"})
 DESCRIPTIONS = frozenset({"README.md", "README.txt"})
 NO_SOURCES = frozenset({"", ".md", ".txt", ".yaml", ".json", ".class", ".out", ".exe"})
 SOURCE_BYTES = 1 << 20
-NEEDS_CPYTHON = re.compile(
-    rb"\A#!.*cpython|\b(?:from|import) .{0,200}?\b(?:numpy|scipy|pairwise)\b|itertools\.pairwise|\.bit_count\("
-    rb"|\b(?:bisect|insort)\w{0,6}\(.{0,200}?key *=|^[ \t]*match\b.{1,200}:\s*(?:#|$)",
-    re.MULTILINE,
-)
-"""Debian 12's PyPy has neither these libraries nor the additions of Python 3.10."""
-
 MAIN_PROGRAM = re.compile(rb"\b(?:void|int|fn|func?) +main *\(|^(?i:program) +\w+ *[(;]", re.MULTILINE)
 
 
@@ -106,9 +100,8 @@ def _example(package: Package, root: Path, path: Path, described: Mapping[str, M
         files=files,
         language=LANGUAGE if package.metadata.answers else language.id if language else None,
         demands=promised,
-        accepted=_bounds_time(promised, matching) if package.metadata.version.is_new else name.startswith("accepted/"),
-        too_slow=any(demand.required == {TLE} for demand in promised)
-        and all(item.get("use_for_time_limit", True) for item in matching.values()),
+        timed_tests=_timed_tests(promised, matching) if package.metadata.version.is_new else _if_correct(promised),
+        too_slow=any(demand.required == {TLE} for demand in promised) and all(item.get(USE_FOR_LIMIT, True) for item in matching.values()),
         fallback_language=fallback.id if fallback else "",
     )
 
@@ -123,7 +116,7 @@ def usable_pypy(package: Package, over: Mapping[str, Any], available: Container[
 
 
 def _needs_cpython(files: Mapping[str, Path]) -> bool:
-    return any(NEEDS_CPYTHON.search(_beginning(path)) for path in files.values())
+    return any(needs_cpython(_beginning(path)) for path in files.values())
 
 
 def _needs_python_2(files: Mapping[str, Path]) -> bool:
@@ -131,12 +124,29 @@ def _needs_python_2(files: Mapping[str, Path]) -> bool:
     return any(needs_python_2(_beginning(path).decode(errors="replace")) for path in sources)
 
 
-def _bounds_time(promised: Iterable[Demand], matching: Mapping[str, Mapping[str, Any]]) -> bool:
-    """Return True if the time limit must be long enough for the submission: it may not be too slow for some tests."""
-    said = [item["use_for_time_limit"] for item in matching.values() if item.get("use_for_time_limit", True) is not True]
-    if said:
-        return "lower" in said
-    return any(TLE not in demand.permitted for demand in promised)
+def _timed_tests(promised: Sequence[Demand], matching: Mapping[str, Mapping[str, Any]]) -> tuple[re.Pattern[str], ...]:
+    """Return the tests of the rules that permit no time-out. `use_for_time_limit` takes a rule out or in."""
+    uses = [said.get(USE_FOR_LIMIT, True) for said in matching.values()]
+    is_left_out = any(use not in (True, "lower") for use in uses)
+    must_be_in_time = demand_acceptance(promised) or any(TLE not in one.permitted and not one.tests for one in promised)
+    if "lower" in uses or (must_be_in_time and not is_left_out):
+        return (EVERY_TEST,)
+    found = []
+    for said in matching.values():
+        for tests, rule in _rules_of_tests(said).items():
+            use = rule.get(USE_FOR_LIMIT, not is_left_out)
+            if use == "lower" or (use is True and TLE not in by_map(rule, Demand()).permitted):
+                found.append(tests)
+    return tuple(found)
+
+
+def _if_correct(promised: Sequence[Demand]) -> tuple[re.Pattern[str], ...]:
+    """The legacy format times only the accepted submissions."""
+    return (EVERY_TEST,) if demand_acceptance(promised) else ()
+
+
+def _rules_of_tests(said: Mapping[str, Any]) -> dict[re.Pattern[str], Mapping[str, Any]]:
+    return {glob(str(key)): item for key, item in said.items() if key not in OWN_KEYS and isinstance(item, Mapping)}
 
 
 def demands(package: Package, name: str, files: Mapping[str, Path], matching: Mapping[str, Mapping[str, Any]]) -> list[Demand]:
@@ -151,7 +161,7 @@ def demands(package: Package, name: str, files: Mapping[str, Path], matching: Ma
         found = [ACCEPTED_BY_GRADER, IN_TIME]
     for pattern, said in matching.items():
         base = (default or Demand()) if pattern == folder else Demand()
-        of_tests = {glob(str(key)): item for key, item in said.items() if key not in OWN_KEYS and isinstance(item, Mapping)}
+        of_tests = _rules_of_tests(said)
         found += [by_map(said, base), *(by_map(item, Demand(), tests) for tests, item in of_tests.items() if OF_VERDICTS & item.keys())]
         found += [score for score in (by_score(said), *(by_score(item, tests) for tests, item in of_tests.items())) if score]
     return found + tags

@@ -52,11 +52,6 @@ class PackageLimits:
     compilation: RunLimits | None = None
     """Of a submission's compiler; 0 where the package says none."""
 
-    def inferred_ms(self, slowest_ms: int) -> int:
-        """The time limit by the format's own rule: the slowest accepted submission's time, multiplied, in whole units."""
-        units = math.ceil(max(slowest_ms, 1) / 1000 * self.multiplier / self.resolution_s - 1e-9)
-        return math.ceil(units * self.resolution_s * 1000 - 1e-6)
-
 
 def read_limits(said: Mapping[str, Any], version: Version, root: Path, reading: Reading) -> PackageLimits:
     """Of `limits` in problem.yaml and of what DOMjudge keeps beside it."""

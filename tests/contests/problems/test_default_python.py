@@ -1,0 +1,202 @@
+"""The jury's accepted solution is accepted when a team sends it without choosing a Python."""
+
+import json
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+
+from contests.access import Role
+from contests.importing.copying import copy_assignment
+from contests.models import Assignment, ContestOptions
+from contests.problems import trials
+from contests.problems.packages import set_time_limit
+from judging.models import Submission, VerificationItem
+from runners.agent.rules.pythons import needs_cpython
+from tests import factories
+from tests.support.open_forms import OpenForm
+from tests.support.reading import attributes, words
+from tests.support.tried_problems import Bench
+
+PLAIN, WITH_NUMPY = "print(3)", "import numpy\nprint(3)"
+SOLUTION = {"accepted/s.py": PLAIN}
+SLOW_IN_CPYTHON = {("accepted/s.py", "python3"): 5}
+PROBLEMS = "/admin/contest/cup/problems/"
+SAID = "Python programs run in PyPy 3"
+
+
+@pytest.fixture
+def client(cup):
+    return factories.logged_in(factories.UserFactory(is_staff=True, is_superuser=True))
+
+
+@pytest.fixture
+def bench(cup, client):
+    cup.at("running")
+    return Bench(cup, client)
+
+
+def prefers_pypy():
+    return Assignment.objects.get(slug="B").prefers_pypy
+
+
+def last_language():
+    return json.loads(Submission.objects.filter(author__isnull=False).latest("number").props)["language"]
+
+
+def by_api(cup, source=PLAIN, **fields):
+    file = SimpleUploadedFile("s.py", source.encode())
+    answer = cup.browser(Role.TEAM).post("/api/v1/activities/cup/problems/B/submissions", {"file": file, **fields})
+    assert answer.status_code == 201, answer.content
+    return last_language()
+
+
+def on_the_page(cup, source=PLAIN, **fields):
+    file = SimpleUploadedFile("s.py", source.encode())
+    assert cup.browser(Role.TEAM).post("/contests/cup/submit", {"file": file, "problem": "B", "key": "1", **fields}).status_code == 302
+    return last_language()
+
+
+def test_a_solution_that_passes_only_in_pypy_makes_that_the_default(bench, cup):
+    bench.add(SOLUTION)
+    bench.work(SLOW_IN_CPYTHON)
+
+    item = VerificationItem.objects.get()
+    assert (item.state, item.language, item.passed_in) == ("kept", "pypy3", ["pypy3"])
+    assert by_api(cup) == "pypy3"
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(
+    ("send", "source", "fields", "language"),
+    [
+        (on_the_page, PLAIN, {}, "pypy3"),
+        (on_the_page, WITH_NUMPY, {}, "python3"),
+        (on_the_page, WITH_NUMPY, {"language": "pypy3", "proposed": "pypy3"}, "python3"),
+        (on_the_page, WITH_NUMPY, {"language": "pypy3"}, "pypy3"),
+        (on_the_page, PLAIN, {"language": "python3"}, "python3"),
+        (by_api, WITH_NUMPY, {}, "python3"),
+        (by_api, WITH_NUMPY, {"language": "pypy3"}, "pypy3"),
+        (by_api, PLAIN, {"language": "python3"}, "python3"),
+    ],
+)
+def test_a_source_that_needs_cpython_keeps_it_and_a_named_language_stands(bench, send, source, fields, language):
+    bench.add(SOLUTION, settings="")
+    bench.work(SLOW_IN_CPYTHON)
+
+    assert send(bench.cup, source, **fields) == language
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(
+    ("solutions", "times", "expected"),
+    [
+        (SOLUTION, {}, False),
+        (SOLUTION, {("accepted/s.py", "pypy3"): 5}, False),
+        (SOLUTION | {"submissions.yaml": "accepted: {language: python3}"}, SLOW_IN_CPYTHON, True),
+        (SOLUTION | {"accepted/a.c": "int main() {}", "accepted/n.py": WITH_NUMPY}, SLOW_IN_CPYTHON, True),
+        (SOLUTION | {"time_limit_exceeded/t.py": PLAIN}, {"time_limit_exceeded/t.py": 5}, False),
+    ],
+)
+def test_pages_show_the_default_and_a_pass_in_either_python_is_as_expected(bench, client, solutions, times, expected):
+    bench.add(solutions)
+    bench.work(times)
+
+    assert set(VerificationItem.objects.values_list("state", flat=True)) == {"kept"}
+    page = bench.cup.browser(Role.TEAM).get("/contests/cup/problems/B", follow=True)
+    assert attributes(page, "[name=language] > option[value^=py]", "value") == ["pypy3" if expected else "python3"]
+    assert (SAID in words(page)) is expected
+    assert (SAID in words(client.get(f"{PROBLEMS}B/preview/"))) is expected
+    assert "fails in the Python" not in words(client.get(PROBLEMS))
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("limits", ["", "limits: {time_limit: 2}"])
+def test_a_program_that_waits_for_the_first_trial_gets_the_python_of_the_jury_s_solution(bench, cup, limits):
+    bench.add(SOLUTION, limits)
+
+    assert (by_api(cup), by_api(cup, WITH_NUMPY)) == ("pypy3", "python3")
+    bench.work()
+    assert by_api(cup) == "python3"
+
+
+@pytest.mark.exhaustive
+def test_solutions_that_need_different_pythons_make_a_new_problem_doubtful(bench, client):
+    bench.add(SOLUTION | {"accepted/t.py": PLAIN})
+    bench.work(SLOW_IN_CPYTHON | {("accepted/t.py", "pypy3"): 5})
+
+    review = client.get("/api/v1/activities/cup/problems/B").json()
+    assert review["fault"] == "waits for your answer"
+    assert "passes in the other: accepted/t.py." in review["warnings"][0]
+
+
+@pytest.mark.exhaustive
+def test_a_contest_without_pypy_tries_only_cpython(bench, cup):
+    ContestOptions.objects.update_or_create(activity=cup.activity, defaults={"languages": ["python3"]})
+    bench.add(SOLUTION)
+    bench.work(SLOW_IN_CPYTHON)
+
+    assert VerificationItem.objects.values_list("state", "language").get() == ("broken", "python3")
+    assert not prefers_pypy()
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("has_verdict", [False, True])
+def test_a_new_limit_changes_the_default_only_until_a_team_has_a_verdict(bench, cup, client, has_verdict):
+    assignment = bench.add(SOLUTION)
+    times = {("accepted/s.py", "python3"): 1.5}
+    bench.work(times)
+    if has_verdict:
+        by_api(cup)
+        bench.work()
+
+    OpenForm(client, f"/admin/contests/assignment/{assignment.id}/adjust/").save(seconds=1)
+    bench.work(times)
+
+    assert prefers_pypy() is not has_verdict
+    assert ("fails in the Python that teams get by default" in words(client.get(PROBLEMS))) is has_verdict
+
+
+@pytest.mark.exhaustive
+def test_the_default_goes_with_a_copy_and_ends_with_its_cause(bench):
+    assignment = bench.add(SOLUTION)
+    bench.work(SLOW_IN_CPYTHON)
+    part = factories.RoundFactory(activity=factories.ActivityFactory())
+    copy_assignment(Assignment.objects.get(id=assignment.id), part, letter="X", position=1, external_id="oak")
+
+    set_time_limit(assignment, 9)
+    trials.prove(Assignment.objects.get(id=assignment.id), by="system")
+    bench.work(SLOW_IN_CPYTHON)
+
+    assert not prefers_pypy()
+    assert Assignment.objects.get(slug="X").prefers_pypy
+
+
+@pytest.mark.exhaustive
+def test_a_trial_of_an_earlier_release_is_repeated_in_both_pythons(bench, client):
+    bench.add(SOLUTION)
+    bench.work()
+    promise = json.loads(VerificationItem.objects.get().promise)
+    VerificationItem.objects.update(promise=json.dumps({name: promise[name] for name in ("unclear", "demands")}), first_job=None)
+    review = client.get("/api/v1/activities/cup/problems/B").json()
+    assert (review["warnings"], review["attention"]) == ([], "Python 3 not tried")
+
+    client.post(f"{PROBLEMS}try")
+    bench.work(SLOW_IN_CPYTHON)
+
+    assert prefers_pypy()
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize(
+    ("source", "expected"),
+    [
+        ("def f(n: int | None): pass", True),
+        ("from __future__ import annotations\ndef f(n: int | None): pass", False),
+        ("print(list(zip(a, b, strict=True)))", True),
+        ("import math\nprint(math.cbrt(8))", True),
+        ("import pandas as pd", True),
+        ("batched = cbrt = 1\nprint(list(zip(a, b)))", False),
+    ],
+)
+def test_what_pypy_lacks_is_found_in_a_source(source, expected):
+    assert needs_cpython(source.encode()) is expected
