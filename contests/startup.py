@@ -18,6 +18,7 @@ from contests.problems.offered import allowed_for_own_judge
 from contests.problems.statements.upkeep import prepare_statements, remove_unused_statements
 from contests.submissions import retention
 from contests.submissions.export_files import remove_old_exports
+from contests.submissions.rejudge_outdated import note_other_code, rejudge_outdated
 from contests.tasks.alerts import alerts_of_tasks
 from judging.health.alerts import ALERTS
 from judging.health.coverage import COMING_CONTESTS, EXPECTED_WORK, PATIENT_LANES
@@ -67,6 +68,8 @@ PERIODIC.add(Periodic(Every.SWEEP, delete_old_logins, "forgetting old logins"))
 PERIODIC.add(Periodic(Every.SWEEP, set_measured_limits, "setting measured time limits"))
 PERIODIC.add(Periodic(Every.SWEEP, settle_default_pythons, "choosing default Pythons"))
 PERIODIC.add(Periodic(Every.SWEEP, holds.review_holds, "ending the holds of new problems"))
+PERIODIC.add(Periodic(Every.SWEEP, rejudge_outdated, "rejudging outdated verdicts"))
+PERIODIC.add(Periodic(Every.MINUTE, note_other_code, "looking for changed judges"))
 PERIODIC.add(Periodic(Every.MINUTE, prepare_statements, "converting statements"))
 PERIODIC.add(Periodic(Every.MINUTE, remove_old_exports, "removing old exports"))
 PERIODIC.add(Periodic(Every.DAY, _finish_erasing, "deleting files of erased teams"))

@@ -14,11 +14,12 @@ from rest_framework.response import Response
 from config.shared.admin.forms import NO_REASON
 from config.shared.confirmation import digest_of
 from config.shared.errors import Unconfirmed
-from contests.admin.rejudgings.outdated import count_outdated
 from contests.admin.rejudgings.views import rejudgings_of
 from contests.admin.submissions.rejudge_dialogs import organization_for
 from contests.api.base import ContestViewSet
 from contests.api.changes import change_if_confirmed
+from contests.submissions.outdated_rejudgings import count_outdated
+from contests.submissions.rejudgings import discard
 from contests.visibility import submissions_in
 from judging import rejudging
 from judging.api.base import actor
@@ -112,13 +113,13 @@ class RejudgingViewSet(ContestViewSet):
     @extend_schema(request=ActSerializer, responses=RejudgingDocument)
     @action(detail=True, methods=["post"])
     def discard(self, request: Request, slug: str, batch: UUID) -> Response:
-        """Judge nothing more of it. Results on hold never count."""
+        """Judge nothing more of it. Results on hold never count, and the old verdicts stand."""
         self.require(BEGIN)
         row = self._one(batch)
         asked = self.validated(request.data, ActSerializer)
 
         def change() -> None:
-            rejudging.cancel(batch, by=actor(request))
+            discard(row, by=actor(request))
 
         change_if_confirmed(request, row, change, confirm=asked.get("confirm", ""))
         self.note(row, f"Discarded. {asked['reason']}")

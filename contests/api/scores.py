@@ -1,4 +1,4 @@
-"""A team's points for each problem, as in the gradebook. Webhooks send the same document."""
+"""A team's points for each problem, as in the gradebook. Webhooks send the same document, without `settled`."""
 
 from uuid import UUID
 
@@ -8,10 +8,9 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING
 from contests.api.base import ContestViewSet, is_operator
-from contests.scoreboard.board import board_of
 from contests.situations.scores import Record, records_of
+from contests.situations.settled import settlement_of
 from contests.standings.points import DIGITS
 from contests.visibility import JURY
 from judging.api.documents import Document
@@ -36,11 +35,21 @@ class ScoreDocument(Document):
         return round(record.score.points, DIGITS)
 
 
+class SettledScoreDocument(ScoreDocument):
+    """A team's result at one problem, and whether it may go into a gradebook."""
+
+    settled = serializers.SerializerMethodField()
+
+    def get_settled(self, record: Record) -> bool:
+        """False while a verdict that could change the points is missing, outdated or doubtful."""
+        return record.lane not in self.context["unsettled"]
+
+
 @extend_schema_serializer(many=False)
 class ScoreList(Document):
     """One score for each problem, in the problems' order."""
 
-    scores = ScoreDocument(many=True)
+    scores = SettledScoreDocument(many=True)
 
 
 class ScoreViewSet(ContestViewSet):
@@ -53,5 +62,6 @@ class ScoreViewSet(ContestViewSet):
             raise NotAllowed
         if not self.contest.participants.filter(id=team).exists():
             raise NotFound
-        board = board_of(self.contest, EVERYTHING, now=database_now())
-        return Response(ScoreList({"scores": records_of(board, team).values()}).data)
+        settlement = settlement_of(self.contest, now=database_now(), team=team)
+        scores = {"scores": records_of(settlement.board, team).values()}
+        return Response(ScoreList(scores, context={"unsettled": settlement.of(team)}).data)

@@ -59,7 +59,7 @@ def _new_time_limits(before: Setup, after: Setup) -> Iterator[Effect]:
             text = f"Some runners cannot apply factors. Submissions to {PROBLEMS} then wait for one that can, in every language."
             yield Effect(text, problem.slug)
     if after.contest.submissions.exclude(team=None).exists():
-        yield Effect("Earlier verdicts stay until you rejudge them. The overview names those whose limit has changed.")
+        yield Effect("Submissions whose limit changes are judged again, on hold.")
 
 
 def known_solutions(after: Setup, lanes: Collection[str]) -> Iterator[Effect]:

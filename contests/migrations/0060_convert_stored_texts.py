@@ -65,13 +65,13 @@ class Migration(migrations.Migration):
             name="has_numbered_tests",
             field=models.BooleanField(db_default=False, default=False),
         ),
-        migrations.RunSQL(NUMBERED_TESTS),
+        migrations.RunSQL(NUMBERED_TESTS, migrations.RunSQL.noop),
         migrations.AlterField(
             model_name="versionorigin",
             name="findings",
             field=models.JSONField(default=dict),
         ),
-        migrations.RunPython(record_warnings),
-        migrations.RunPython(blank_erased_teams),
-        migrations.RunSQL(MOVED_EXPORT),
+        migrations.RunPython(record_warnings, migrations.RunPython.noop),
+        migrations.RunPython(blank_erased_teams, migrations.RunPython.noop),
+        migrations.RunSQL(MOVED_EXPORT, migrations.RunSQL.noop),
     ]

@@ -4,7 +4,7 @@ from django.db import migrations, models
 
 
 class Migration(migrations.Migration):
-    dependencies = [("contests", "0062_hold_coming_problems")]
+    dependencies = [("contests", "0062_keep_shown_statements")]
 
     operations = [
         migrations.AlterField(

@@ -14,6 +14,7 @@ from contests.models.logins import LoginAddress
 from contests.models.onsite import DeliveredBalloon, Printout
 from contests.models.opinions import Opinion, VerdictCheck
 from contests.models.options import ContestOptions, options_of
+from contests.models.outdated import ChangedLane, KeptVerdict
 from contests.models.personal_time import PersonalTime, WindowLength
 from contests.models.practice import PracticeCopy, PracticeProblem
 from contests.models.problems import StatementPdf, VersionOrigin
@@ -39,6 +40,7 @@ __all__ = [
     "Assignment",
     "AssignmentProfile",
     "CandidateState",
+    "ChangedLane",
     "Clarification",
     "Colleague",
     "ContestOptions",
@@ -58,6 +60,7 @@ __all__ = [
     "GroupProfile",
     "Interruption",
     "Invitation",
+    "KeptVerdict",
     "KeyRole",
     "LatePeriod",
     "LineComment",

@@ -18,7 +18,7 @@ class Override(models.TextChoices):
     """Obstacles to publishing that an operator can override by name. The document names them."""
 
     OPEN = "open", "while the contest still took submissions"
-    UNJUDGED = "unjudged", "before everything had a verdict"
+    UNJUDGED = "unjudged", "before every result was settled"
     UNANSWERED = "unanswered", "before every question was answered"
 
 

@@ -1,4 +1,4 @@
-"""Find the verdicts that were given under other limits than the problem has now."""
+"""Find the verdicts that were given under other limits, or another configuration, than the problem has now."""
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
@@ -15,6 +15,7 @@ from contests.models import ContestSubmission
 from contests.problems.earlier_code import results_of_other_code
 from contests.problems.statements import Statement, statement_of
 from contests.problems.time_factors import factors_in_effect
+from contests.standings.points import SCALED
 from judging.errors import StorageUnavailable
 from judging.json_documents import read_object
 from judging.models import Delivery, LedgerRecord, ProblemVersion, facts_of
@@ -27,6 +28,10 @@ from runners.agent.rules.validation import Reading
 
 Change = tuple[datetime, Mapping[str, Any]]
 """When a contest's configuration of a problem changed, and the ledger's data of that."""
+
+COMPARED_APART = frozenset({"limits", "overrideLimits", FACTORS})
+WITHOUT_EFFECT = frozenset({"languages", "allTests", SCALED})
+"""These members of a configuration change no verdict."""
 
 CHANGES = LedgerRecord.objects.filter(type=RecordType.CHANGED, data__table="configuration")
 """Their thread is the lane."""
@@ -73,7 +78,8 @@ def _periods_with_other_limit(
     since = Q()
     for at, data in changes:
         then = _limits(data["was"], version)
-        if then["timeMs"] and then != now:
+        was_judged = then["timeMs"] or not needs_time_limit(version)
+        if was_judged and then != now:
             spared = [one for one in languages() if _limits_in(one, then) == _limits_in(one, now)]
             yield since & Q(LessThan(claimed_at, at)) & _in_other_language(lane, spared)
         since = Q(GreaterThanOrEqual(claimed_at, at))
@@ -105,7 +111,19 @@ def _limits(row: Mapping[str, str] | None, version: ProblemVersion) -> dict[str,
         "outputBytes": None if output == statement.output_bytes else output,
         "overrideLimits": config.get("overrideLimits") or None,
         FACTORS: factors_in_effect(statement, config),
+        "others": {name: value for name, value in config.items() if name not in COMPARED_APART | WITHOUT_EFFECT},
     }
+
+
+def judge_alike(one: str, other: str, version: ProblemVersion) -> bool:
+    """Return True if two configurations give a version the same verdicts."""
+    return one == other or _limits({"config": one}, version) == _limits({"config": other}, version)
+
+
+def needs_time_limit(version: ProblemVersion) -> bool:
+    """Return True if nothing is judged by a version until its contest gives it a time limit."""
+    facts = facts_of(version)
+    return bool(facts and facts.needs_time_limit)
 
 
 def _limits_in(language: Language, limits: dict[str, object]) -> dict[str, object]:

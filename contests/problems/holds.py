@@ -117,7 +117,7 @@ def _put_first(review: Review, *, priority: int) -> None:
     sent.sort(key=lambda item: item.job in stopped)
     # One accepted solution is enough, so the others do not go before the teams.
     spare = [item for item in sent if may_be_correct(item)][1:]
-    first = Job.objects.filter(id__in=[item.job for item in sent if item not in spare])
+    first = Job.objects.filter(id__in=[item.job for item in sent if item.job and item not in spare])
     behind = first.filter(state=JobState.QUEUED, priority__gt=priority)
     for job in behind.values_list("id", flat=True):
         with suppress(JobStateWrong):

@@ -1,6 +1,5 @@
 """Find the versions that judge alike: they have the same package, or an edit changed only what teams read."""
 
-from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from typing import TypeVar
 from uuid import UUID
@@ -69,11 +68,3 @@ def outdated_in(
     counting = list(submissions.counting().only("contest", "team", *OUTDATED_COLUMNS))
     outdated = outdated_among(counting, present)
     return [sent for sent in counting if sent.id in outdated]
-
-
-def outdated_cells(submissions: ContestSubmissionQuerySet) -> dict[str, set[str]]:
-    """Return by team the lanes in which one of these submissions has such a verdict."""
-    cells = defaultdict(set)
-    for sent in outdated_in(submissions):
-        cells[str(sent.team_id)].add(str(sent.lane_id))
-    return cells

@@ -11,6 +11,7 @@ from django.conf import settings
 from django.db import IntegrityError, connection
 from django.db.models import Max, Q
 
+from config.shared.database import database_now
 from config.shared.signing import signed
 from contests.audited import audited_of
 from contests.errors import ActivityOpen, ResultsMoved, ResultsOpen, ResultsUnproved
@@ -19,6 +20,7 @@ from contests.publishing.anchor import write_anchor
 from contests.publishing.medals import medals_of
 from contests.publishing.results import results
 from contests.publishing.standings import basis_of, digest, salts_of
+from contests.situations.settled import settlement_of
 from contests.standings.awards import Medals
 from contests.standings.members import FORMAT
 from contests.standings.published import awards_of, table_of
@@ -52,13 +54,15 @@ class Readiness:
     command: str
     sum: str
     unanswered: int = 0
+    unsettled: int = 0
+    """How many results of a team at a problem are not settled."""
 
     @property
     def unfinished(self) -> list[Override]:
         """Return what speaks against calling these results final, and can be overridden."""
         found = {
             Override.OPEN: self.takes_submissions,
-            Override.UNJUDGED: self.open + self.unjudged > 0,
+            Override.UNJUDGED: self.open + self.unjudged + self.unsettled > 0,
             Override.UNANSWERED: self.unanswered > 0,
         }
         return [each for each, holds in found.items() if holds]
@@ -70,6 +74,9 @@ class Readiness:
             raise ActivityOpen
         if Override.UNJUDGED in left and self.open:
             raise ResultsOpen(f"{many(self.open, 'job')} of this contest {'is' if self.open == 1 else 'are'} not over yet.")
+        if Override.UNJUDGED in left and not self.unjudged:
+            are = "is" if self.unsettled == 1 else "are"
+            raise ResultsOpen(f"{many(self.unsettled, 'result')} {are} not settled. The contest's overview says what to do.")
         if Override.UNJUDGED in left:
             without = f"{many(self.unjudged, 'submission')} {'has' if self.unjudged == 1 else 'have'} no verdict."
             raise ResultsOpen(f"{without} Rejudge, or choose Do not count.")
@@ -148,6 +155,7 @@ def _readiness(activity: Activity, audited: list[UUID], basis: Basis) -> Readine
         command=f"{settings.COMMAND} audit --activity {activity.slug}",
         sum=digest(basis),
         unanswered=Clarification.objects.filter(activity=activity, answered_at=None).count(),
+        unsettled=sum(map(len, settlement_of(activity, now=database_now()).unsettled.values())),
     )
 
 

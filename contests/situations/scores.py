@@ -23,6 +23,15 @@ class Score(NamedTuple):
         """Return True if the team has neither points, nor a solution, nor an excuse."""
         return not self.points and self.minutes is None and not self.is_excused
 
+    @property
+    def is_out_of_range(self) -> bool:
+        """Return True for a bonus or for negative points, which an own judge can give."""
+        return self.within_range() != self
+
+    def within_range(self) -> "Score":
+        highest = self.points if self.possible is None else self.possible
+        return self._replace(points=max(0, min(self.points, highest)))
+
 
 class Record(NamedTuple):
     """A team's result at a problem. The gradebook, the API and webhooks all read this."""

@@ -53,6 +53,8 @@ class Rejudging(models.Model):
     aside = models.BooleanField(default=False)
     repeats = models.PositiveSmallIntegerField(default=1)
     whole_lanes = ArrayField(models.UUIDField(), default=list, db_default=[], editable=False)
+    gives_way = models.BooleanField(default=False, db_default=False, editable=False)
+    """True if it began by itself after a change. It ends when an operator rejudges one of its submissions."""
     state = models.CharField(max_length=10, choices=RejudgingState.choices, default=RejudgingState.WORKING)
     created_at = models.DateTimeField(db_default=Now())
     settled_at = models.DateTimeField(null=True)

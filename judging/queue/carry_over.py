@@ -11,7 +11,7 @@ from uuid import UUID
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
 from judging.models import ItemState, Job, Lane, RejudgingItem, RejudgingState, Submission, facts_of, present_versions
-from judging.models.carried import HAS_LIMIT, HAS_TESTS, IS_REJUDGED, WAS_HELD
+from judging.models.carried import HAS_LIMIT, HAS_TESTS, IS_REJUDGED
 from judging.models.facts import versions_without_tests
 from judging.models.present import HAS_TIME_LIMIT, lanes_without_tests, present_version_id
 from judging.queue.batches import each_safely
@@ -75,11 +75,11 @@ def _are_rejudged(most: int) -> list[UUID]:
     return list(ready.values_list("id", flat=True)[:most])
 
 
-def carry_over_held(lane: UUID) -> None:
-    """Give the present version to the jobs that wait in a held lane."""
+def carry_over_lane(lane: UUID, *, reason: str) -> None:
+    """Give the present version to the jobs that wait in one lane."""
     with one_read():
         jobs = list(at_replaced_version().filter(lane=lane).values_list("id", flat=True))
-    each_safely(jobs, partial(_replace, reason=WAS_HELD), of="carry_over")
+    each_safely(jobs, partial(_replace, reason=reason), of="carry_over")
 
 
 def at_replaced_version() -> QuerySet[Job]:

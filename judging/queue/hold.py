@@ -3,7 +3,8 @@
 from uuid import UUID
 
 from judging.models import Hold, Lane, present_version
-from judging.queue.carry_over import at_replaced_version, carry_over_held
+from judging.models.carried import WAS_HELD
+from judging.queue.carry_over import at_replaced_version, carry_over_lane
 from judging.queue.reroute import announce_work_of
 from judging.transactions import one_transaction
 
@@ -17,7 +18,7 @@ def keep_hold(lane: UUID, cause: Hold) -> None:
 def end_hold(lane: UUID, *, version: UUID, config: str) -> None:
     """Let runners claim a lane's jobs, if it still has the version and configuration that were checked."""
     # First, so that no team is judged by a version that the jury has corrected.
-    carry_over_held(lane)
+    carry_over_lane(lane, reason=WAS_HELD)
     with one_transaction():
         as_checked = Lane.objects.filter(id=lane, config=config).exclude(hold="")
         locked = as_checked.select_for_update(no_key=True).first()

@@ -122,6 +122,9 @@ def compare(batch: Rejudging) -> Comparison:
         runs[submission].append(results.get(job, Verdict(OPEN_STILL)))
     pairs = {each: (results.get(first[each], Verdict(NOTHING)), _last(found)) for each, found in runs.items()}
     unsteady = {each for each, found in runs.items() if len({said for said in found if said.words not in CHANGES_NOTHING}) > 1}
+    # Without repeats, a further run follows a change of the problem, so it may well differ.
+    if batch.repeats == 1:
+        unsteady = set()
     differ = [each for each, (old, new) in pairs.items() if new.replaces(old) or each in unsteady]
     shown = Submission.objects.select_related("lane__problem").in_bulk(differ[:MOST_CHANGES])
     return Comparison(

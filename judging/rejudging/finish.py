@@ -4,17 +4,15 @@ from typing import Any
 from uuid import UUID
 
 from django.db import connection
-from django.db.models import Exists, Func, Max, OuterRef, QuerySet
+from django.db.models import Exists, Max, OuterRef, QuerySet
 
 from config.shared.signing import signed
 from judging.errors import NotFound, Refusal
-from judging.models import ItemState, Job, LedgerRecord, Rejudging, RejudgingItem, RejudgingState, Result
+from judging.models import Job, LedgerRecord, Rejudging, RejudgingItem, RejudgingState, Result
 from judging.rejudging.compare import overtaken
-from judging.rejudging.start import ONE_AT_A_TIME
+from judging.rejudging.start import ONE_AT_A_TIME, settle, stop
 from judging.rules.states import OPEN, RecordType
 from judging.transactions import one_transaction
-
-CANCELLED = "the rejudging was cancelled before"
 
 
 class NotToBeApplied(Refusal, code="rejudging.notAside"):
@@ -49,7 +47,7 @@ def apply(rejudging: UUID, *, by: str) -> int:
         chosen = last_with_result(rejudging)
         late = overtaken(batch)
         RejudgingItem.objects.filter(id__in=chosen.values()).update(aside=False)
-        _settle(batch, RejudgingState.APPLIED, by)
+        settle(batch, RejudgingState.APPLIED, by)
     return sum(submission not in late for submission in chosen)
 
 
@@ -63,7 +61,7 @@ def undo(rejudging: UUID, *, by: str) -> None:
         if batch.state != RejudgingState.APPLIED:
             raise NotApplied(f"This rejudging is {batch.get_state_display()}.")
         batch.items.update(aside=True)
-        _settle(batch, RejudgingState.OPEN, by)
+        settle(batch, RejudgingState.OPEN, by)
 
 
 def cancel(rejudging: UUID, *, by: str) -> None:
@@ -75,9 +73,7 @@ def cancel(rejudging: UUID, *, by: str) -> None:
         batch = _locked(rejudging)
         if batch.state not in {RejudgingState.WORKING, RejudgingState.OPEN}:
             raise NotToBeCancelled(f"This rejudging is {batch.get_state_display()}.")
-        _settle(batch, RejudgingState.CANCELLING, by)
-        # Waits for an item that is being opened at this moment, which is then ended with the others.
-        batch.items.filter(state=ItemState.WAITING).update(state=ItemState.SKIPPED, note=CANCELLED)
+        stop(batch, by=by)
 
 
 def _locked(rejudging: UUID) -> Rejudging:
@@ -91,10 +87,6 @@ def _locked(rejudging: UUID) -> Rejudging:
     if batch is None:
         raise NotFound
     return batch
-
-
-def _settle(batch: Rejudging, state: RejudgingState, by: str) -> None:
-    Rejudging.objects.filter(id=batch.id).update(state=state, settled_by=by, settled_at=Func(function="judge_now"))
 
 
 def _jobs(rejudging: UUID) -> QuerySet[Any]:

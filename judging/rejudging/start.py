@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from uuid import UUID
 
 from django.db import connection
-from django.db.models import Exists, OuterRef
+from django.db.models import Exists, Func, Max, OuterRef
 from django.db.models.expressions import RawSQL
 
 from judging.errors import Refusal
@@ -17,6 +17,9 @@ from judging.transactions import one_transaction
 
 MOST = 20_000
 MOST_REPEATS = 20
+MOST_RUNS = 50
+"""No submission joins one rejudging more often, even if each of its verdicts is outdated at once."""
+CANCELLED = "the rejudging was cancelled before"
 LIVE = (RejudgingState.WORKING, RejudgingState.OPEN)
 ONE_AT_A_TIME = "SELECT pg_advisory_xact_lock(hashtextextended('rejudging', 0))"
 CHUNK = 1000
@@ -46,6 +49,7 @@ class Wanted:
     repeats: int = 1
     organization: UUID | None = None
     whole_lanes: Sequence[UUID] = ()
+    gives_way: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,6 +87,7 @@ def begin(submissions: Sequence[UUID], *, by: str, wanted: Wanted, whole: bool =
     with one_transaction():
         with connection.cursor() as cursor:
             cursor.execute(ONE_AT_A_TIME)
+        _end_those_that_give_way(submissions)
         elsewhere = _elsewhere(submissions)
         if whole and elsewhere:
             others = ", ".join(sorted(map(str, set(elsewhere.values()))))
@@ -96,11 +101,49 @@ def begin(submissions: Sequence[UUID], *, by: str, wanted: Wanted, whole: bool =
             priority=wanted.priority,
             aside=wanted.aside,
             repeats=wanted.repeats,
+            gives_way=wanted.gives_way,
             whole_lanes=sorted({*wanted.whole_lanes, *_lanes_without_others(submissions)}),
         )
         items = (_item(batch, each, run, elsewhere) for run in range(1, wanted.repeats + 1) for each in dict.fromkeys(submissions))
         RejudgingItem.objects.bulk_create(items, batch_size=CHUNK)
     return batch.id
+
+
+def join(rejudging: UUID, submissions: Sequence[UUID]) -> None:
+    """Let a rejudging that is on hold judge these submissions too, or once more. One that is over stays so."""
+    with one_transaction():
+        with connection.cursor() as cursor:
+            cursor.execute(ONE_AT_A_TIME)
+        batch = Rejudging.objects.select_for_update().filter(id=rejudging, aside=True, state__in=LIVE).first()
+        if batch is None:
+            return
+        earlier = batch.items.filter(submission__in=_among(submissions)).order_by()
+        runs = dict(earlier.values_list("submission").annotate(Max("run")))
+        # Another sweep or an operator may have come first.
+        taken = set(earlier.filter(state=ItemState.WAITING).values_list("submission", flat=True))
+        taken.update(each for each, other in _elsewhere(submissions).items() if other != batch.id)
+        wanted = [each for each in submissions if each not in taken and runs.get(each, 0) < MOST_RUNS]
+        items = [_item(batch, each, runs.get(each, 0) + 1, elsewhere=()) for each in wanted]
+        if items:
+            RejudgingItem.objects.bulk_create(items, batch_size=CHUNK)
+            Rejudging.objects.filter(id=batch.id).update(state=RejudgingState.WORKING)
+
+
+def _end_those_that_give_way(submissions: Sequence[UUID]) -> None:
+    items = RejudgingItem.objects.filter(submission__in=_among(submissions)).exclude(state=ItemState.SKIPPED)
+    for batch in Rejudging.objects.filter(id__in=items.values("rejudging"), gives_way=True, state__in=LIVE):
+        stop(batch, by="system")
+
+
+def stop(batch: Rejudging, *, by: str) -> None:
+    """Open nothing more of a live rejudging. The caller holds ONE_AT_A_TIME."""
+    settle(batch, RejudgingState.CANCELLING, by)
+    # Waits for an item that is being opened at this moment, which is then ended with the others.
+    batch.items.filter(state=ItemState.WAITING).update(state=ItemState.SKIPPED, note=CANCELLED)
+
+
+def settle(batch: Rejudging, state: RejudgingState, by: str) -> None:
+    Rejudging.objects.filter(id=batch.id).update(state=state, settled_by=by, settled_at=Func(function="judge_now"))
 
 
 def _lanes_without_others(submissions: Sequence[UUID]) -> list[UUID]:
@@ -128,4 +171,4 @@ def _among(submissions: Sequence[UUID]) -> RawSQL:
 def _elsewhere(submissions: Sequence[UUID]) -> dict[UUID, UUID]:
     """Return those that another live rejudging has, each with that rejudging."""
     live = RejudgingItem.objects.filter(submission__in=_among(submissions), rejudging__state__in=LIVE).exclude(state=ItemState.SKIPPED)
-    return dict(live.values_list("submission", "rejudging"))
+    return dict(live.filter(rejudging__gives_way=False).values_list("submission", "rejudging"))

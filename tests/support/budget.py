@@ -31,6 +31,9 @@ EXCEPTIONS = (
     "tests/contests/problems/test_holds.py",
     # It guards a verdict, and needs a whole trial for that.
     "tests/contests/problems/test_default_python.py::test_a_solution_that_passes_only_in_pypy",
+    # They guard the grades.
+    "tests/contests/gradebook/test_any_corrections.py",
+    "tests/contests/gradebook/test_settled.py",
     # The journeys.
     "tests/judging/channel/test_agent.py",
     "tests/system/browser/test_team.py",

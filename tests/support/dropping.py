@@ -5,10 +5,12 @@ import io
 import stat
 import tarfile
 import zipfile
+from contextlib import closing
 from pathlib import Path
 
 from django.core.files.uploadedfile import SimpleUploadedFile
 
+from contests.importing.problems import Search, prepare
 from tests.support.reading import attributes
 from tests.support.tasks import run_tasks
 
@@ -75,3 +77,9 @@ def finish_import(page):
     # The checklist says so too, but already while later files are still being sent.
     page.locator(".az-drop-report, .az-reading").get_by_text("Waiting for its turn").first.wait_for()
     run_tasks()
+
+
+def prepare_one(source, *, name):
+    """Convert and store the only problem of a ZIP."""
+    with closing(Search().problems_in(source, name=name)) as found:
+        return prepare(next(found))

@@ -1,5 +1,6 @@
 """List the matters that need a person: the cause, the effect on a team, and the one button that leads to the cure."""
 
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime, timedelta
@@ -15,8 +16,6 @@ from contests.admin.overview.timetable import timetable_matters
 from contests.admin.problems.detail_view import failing_tests
 from contests.admin.problems.doubts import doubt_matter
 from contests.admin.problems.fitting import unfitting_matters
-from contests.admin.rejudgings.outdated import count_outdated
-from contests.admin.shared.replaced import awaiting_rejudge
 from contests.matters import Matter
 from contests.models import Activity, Assignment
 from contests.problems.doubts import reviews_of
@@ -24,6 +23,7 @@ from contests.problems.earlier_code import what_changed
 from contests.problems.failed_tests import ReportedTest, name_tests
 from contests.problems.limits import limits_of
 from contests.problems.offered import leaves_no_language, offered
+from contests.problems.outdated import awaiting_rejudge
 from contests.problems.own_types import is_own_type
 from contests.problems.statements import statement_of
 from contests.registry import MATTERS
@@ -144,7 +144,8 @@ def _reviewed(contest: Activity, tasks: list[Assignment]) -> Iterator[Matter]:
 
 def _outdated(contest: Activity, versions: Versions) -> Iterator[Matter]:
     """Yield the problems with verdicts from earlier tests or limits."""
-    outdated = awaiting_rejudge({task.lane_id: version for task, version in versions.items()})
+    present = {task.lane_id: version for task, version in versions.items()}
+    outdated = Counter(sent.lane_id for sent in awaiting_rejudge(present))
     for task in versions:
         if count := outdated[task.lane_id]:
             bold = what_changed(task.slug, versions[task].problem.problem_type)
@@ -227,6 +228,4 @@ def _on_hold(contest: Activity) -> Iterator[Matter]:
     for one in held_rejudgings(contest).filter(state=RejudgingState.OPEN).exclude(id__in=unfinished):
         address = reverse("jury_rejudging", args=[contest.slug, one.id])
         words = f"“{one.reason[:80]}” is on hold. Apply it or discard it."
-        if count_outdated(one):
-            words = f"“{one.reason[:80]}” is out of date. Begin it again."
         yield Matter(f"rejudging {one.id}", "A rejudging waits for you:", words, "Look at its effect", address, red=False, icon="replay")

@@ -8,15 +8,13 @@ from django.contrib import admin
 from django.db.models import Exists, OuterRef, Q
 from django.http import HttpRequest
 from django.urls import reverse
-from django.utils.html import format_html
-from django.utils.safestring import SafeString
 from unfold.contrib.filters.admin import ChoicesCheckboxFilter
 from unfold.enums import ActionVariant
 
 from config.shared.admin import html
 from config.shared.admin.confirmation import ConfirmSummaryMixin
 from config.shared.admin.decorators import column, dialog_action
-from config.shared.admin.forms import ActionForm, ReasonForm
+from config.shared.admin.forms import ReasonForm
 from config.shared.admin.options import ReadOnlyAdmin
 from config.shared.admin.search import SearchByIdMixin
 from config.shared.confirmation import digest_of
@@ -24,8 +22,9 @@ from config.shared.limit import Limit
 from config.shared.signing import actor
 from contests.admin.rejudgings import views
 from contests.admin.rejudgings.effects import changed_scores
-from contests.admin.rejudgings.outdated import count_outdated, covered_by, warning_of
 from contests.admin.shared.with_jury_page import JuryPageMixin
+from contests.submissions.outdated_rejudgings import warning_of
+from contests.submissions.rejudgings import discard
 from judging import rejudging
 from judging.markup.pieces import verdict_name
 from judging.models import Rejudging, RejudgingItem, RejudgingState
@@ -80,7 +79,7 @@ class RejudgingAdmin(JuryPageMixin, SearchByIdMixin, ReadOnlyAdmin):
     list_filter: Any = [("state", ChoicesCheckboxFilter)]
     organization_path = "organization"
     when_empty = "Filter the submissions or tick some, then rejudge them: it is listed here with its progress."
-    actions_detail = ["begin_again", "apply", "undo", "cancel"]
+    actions_detail = ["apply", "undo", "cancel"]
 
     name = column("Rejudging", lambda row: html.named(row.reason, below=row.chosen))
     now = column("Now", lambda row: html.badge(*views.STATES[RejudgingState(row.state)]))
@@ -117,25 +116,6 @@ class RejudgingAdmin(JuryPageMixin, SearchByIdMixin, ReadOnlyAdmin):
         return f"The results of {many(applied, 'submission')} count now."
 
     @dialog_action(
-        description="Begin again",
-        permissions=["judging.rejudge_submission"],
-        help_text="Its results are discarded. A new rejudging judges the same submissions with the present tests, and is on hold too. "
-        "If this rejudging covered a whole problem, later submissions to that problem are added.",
-        form_submit_text="Begin again",
-        form_class=ActionForm,
-        is_available=lambda row: count_outdated(row) > 0,
-    )
-    def begin_again(self, request: HttpRequest, obj: Rejudging, form: ActionForm) -> SafeString:
-        submissions = list(dict.fromkeys(obj.items.order_by("id").values_list("submission", flat=True)))
-        later = covered_by(obj).exclude(rejudged__rejudging=obj).order_by("created_at")
-        submissions += later.values_list("id", flat=True)[: rejudging.MOST - len(submissions)]
-        wanted = rejudging.Wanted(obj.reason, obj.chosen, aside=True, repeats=obj.repeats, organization=obj.organization)
-        wanted = replace(wanted, whole_lanes=obj.whole_lanes)
-        rejudging.cancel(obj.id, by=actor(request))
-        new = Rejudging.objects.get(id=rejudging.begin(submissions, by=actor(request), wanted=wanted))
-        return format_html("This rejudging was discarded. {}", html.link(new, "Open the new one"))
-
-    @dialog_action(
         description="Undo",
         permissions=["judging.apply_rejudging"],
         help_text="The verdicts from before count again, all at once, and $teams see them. You can apply the new ones again.",
@@ -150,11 +130,11 @@ class RejudgingAdmin(JuryPageMixin, SearchByIdMixin, ReadOnlyAdmin):
     @dialog_action(
         description="Discard",
         permissions=["judging.rejudge_submission"],
-        help_text="This rejudging stops. Its results that are on hold will never count.",
+        help_text="This rejudging stops. Its results that are on hold will never count. The old verdicts stand, also in the grades.",
         form_submit_text="Discard the rejudging",
         variant=ActionVariant.DANGER,
         is_available=lambda row: row.state in {RejudgingState.WORKING, RejudgingState.OPEN},
     )
     def cancel(self, request: HttpRequest, obj: Rejudging, form: ReasonForm) -> str:
-        rejudging.cancel(obj.id, by=actor(request))
+        discard(obj, by=actor(request))
         return "The rejudging was discarded. No more of it is judged."

@@ -25,7 +25,7 @@ def attempts_around(batch: Rejudging) -> tuple[Attempts, Attempts]:
     late = rejudging.overtaken(batch) if batch.state == RejudgingState.OPEN else set()
     items = {item.id: item for item in batch.items.filter(id__in=chosen.values())}
     kept = {submission: items[item] for submission, item in chosen.items() if submission not in late}
-    first = dict(batch.items.filter(run=1, job__isnull=False).values_list("submission", "before"))
+    first = dict(batch.items.filter(job__isnull=False).order_by("-run").values_list("submission", "before"))
     return {each: first.get(each) for each in kept}, {each: item.job for each, item in kept.items()}
 
 

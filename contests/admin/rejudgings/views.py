@@ -20,7 +20,6 @@ from config.shared.pages.not_done import FormResponse
 from config.shared.signing import actor
 from contests.access import EVERYTHING
 from contests.admin.rejudgings.effects import Attempts, attempts_around, changed_cells, counts_already, rankings_around
-from contests.admin.rejudgings.outdated import count_outdated, warning_about
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.list_view import filters, narrowed
 from contests.admin.submissions.rejudge_dialogs import organization_for, rejudging_warnings
@@ -32,6 +31,7 @@ from contests.scoreboard.board import Balloon, Board, board_of
 from contests.site.cells import penalty_time
 from contests.site.viewer import Viewer
 from contests.standings.compute import Row, Scoring, Standings
+from contests.submissions.outdated_rejudgings import count_outdated
 from judging import rejudging
 from judging.admin.actors import actors
 from judging.errors import Refusal
@@ -74,8 +74,6 @@ class ContestRejudgeForm(ReasonForm):
             yield "This rejudging does not put their verdicts on hold."
         if seen.elsewhere:
             yield f"{seen.elsewhere} left out: another rejudging has them."
-            if warning := warning_about(self.obj):
-                yield warning
         yield from rejudging_warnings(self.obj)
 
 

@@ -6,13 +6,15 @@ from django.http import HttpRequest, HttpResponse
 
 from contests.access import EVERYTHING, Role, access_to
 from contests.admin.problems.fitting import unfitting_matters
+from contests.admin.shared.export_notes import unsettled_notes
 from contests.admin.shared.page import contest_page, shown
-from contests.admin.shared.replaced import outdated_of
+from contests.problems.outdated import outdated_of
 from contests.scoreboard.board import Balloon, Board, board_of
 from contests.site.board_pages import group_of, page_of, query_for
 from contests.site.cells import jury_rows
 from contests.site.scoreboard import confirmed, is_provisional
 from contests.site.viewer import Viewer
+from contests.situations.settled import settlement_of
 from judging.models import Lane, Submission, present_versions
 
 
@@ -29,6 +31,7 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     final = confirmed(viewer.contest, board) if viewer.phase == "ended" and not is_frozen else None
     facts["is_provisional"] = is_provisional(viewer, final)
     facts["outdated"] = _outdated(viewer, board, paging.positions)
+    facts["unsettled"] = unsettled_notes(settlement_of(viewer.contest, now=viewer.now), board.balloons)
     facts["unfitting"] = list(unfitting_matters(viewer.contest)) if board.lacks_facts else []
     return shown(request, "operators/results/scoreboard.html", viewer, "Scoreboard", **facts)
 

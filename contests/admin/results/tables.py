@@ -8,7 +8,6 @@ from django.http import HttpRequest, HttpResponse
 from django.utils.http import content_disposition_header
 from django.utils.text import slugify
 
-from contests.access import EVERYTHING
 from contests.admin.shared.csv_table import csv_table
 from contests.admin.shared.excel_table import XLSX, excel_table
 from contests.admin.shared.page import contest_page
@@ -16,12 +15,12 @@ from contests.admin.teams.team_sheet import teams_of
 from contests.models import Activity, Participant, disqualification_of
 from contests.models.options import ContestKind, kind_of
 from contests.models.teams import listed_login_of
-from contests.problems.same_judging import outdated_cells
 from contests.registry import FINAL_RESULTS
-from contests.scoreboard.board import Board, assignments_of, board_of
+from contests.scoreboard.board import Board, assignments_of
 from contests.site.board_pages import group_of
 from contests.site.cells import clock
 from contests.site.viewer import Viewer
+from contests.situations.settled import Cause, Settlement, settlement_of
 from contests.standings.compute import MINUTE, Row, Scoring
 from contests.standings.points import add_points, format_points
 
@@ -57,10 +56,11 @@ def results_csv(viewer: Viewer, group: str | None = None) -> bytes:
 
 
 def _table(viewer: Viewer, group: str | None) -> tuple[list[str], list[list[object]]]:
-    board = board_of(viewer.contest, EVERYTHING, now=viewer.now, group=group)
+    settlement = settlement_of(viewer.contest, now=viewer.now, group=group)
+    board = settlement.board
     columns = _columns(viewer.contest, board)
     marks = {
-        "verdict from replaced tests": outdated_cells(viewer.contest.submissions.all()),
+        **_by_cause(settlement),
         "verdict set by hand": _set_by_hand(viewer.contest),
         "late work": _late_work(viewer.contest, board),
     }
@@ -69,9 +69,15 @@ def _table(viewer: Viewer, group: str | None) -> tuple[list[str], list[list[obje
     teams = {str(team.id): team for team in everybody if group is None or group in team.groups}
     ranked = [row for row in board.table.rows if row.team.id in teams]
     disqualified = [key for key, team in teams.items() if disqualification_of(team)]
-    rows: list[list[object]] = [
-        [row.rank, *_who(teams[row.team.id]), *_numbers(row, board, columns), _notes(row, columns, marks)] for row in ranked
-    ]
+    rows: list[list[object]] = []
+    for row in ranked:
+        rank, numbers = row.rank, _numbers(row, board, columns)
+        if unsettled := settlement.of(row.team.id).keys():
+            # The place and the totals follow from every column.
+            is_settled = [False] * len(totals) + [unsettled.isdisjoint(lanes) for _, lanes in columns]
+            rank = None
+            numbers = [number if is_kept else None for number, is_kept in zip(numbers, is_settled, strict=True)]
+        rows.append([rank, *_who(teams[row.team.id]), *numbers, _notes(row, columns, marks)])
     blanks = [None] * (len(totals) + len(columns))
     rows += [[None, *_who(teams[key]), *blanks, "disqualified"] for key in disqualified]
     headings = ["place", "team", "login", "affiliation", "groups", *totals, *(heading for heading, _ in columns), "notes"]
@@ -96,6 +102,14 @@ def _columns(contest: Activity, board: Board) -> list[Column]:
         return [(task.slug, [str(task.lane_id)]) for task in tasks]
     sums = [(f"{part.title}: total", [str(task.lane_id) for task in tasks if task.round == part]) for part in parts]
     return [(f"{task.round.title}: {task.slug}", [str(task.lane_id)]) for task in tasks] + sums
+
+
+def _by_cause(settlement: Settlement) -> dict[str, dict[str, set[str]]]:
+    found: dict[str, dict[str, set[str]]] = {cause: defaultdict(set) for cause in Cause}
+    for team, cells in settlement.unsettled.items():
+        for lane, cause in cells.items():
+            found[cause][team].add(lane)
+    return found
 
 
 def _set_by_hand(contest: Activity) -> dict[str, set[str]]:
@@ -146,6 +160,4 @@ def _notes(row: Row, columns: Sequence[Column], marks: Mapping[str, Mapping[str,
     for words, marked in marked_by_words.items():
         if headings := [heading for heading, problems in of_problems if problems[0] in marked]:
             notes.append(f"{words}: {', '.join(headings)}")
-    if pending := sum(cell.pending for cell in row.cells.values()):
-        notes.append(f"{pending} without a verdict")
     return "; ".join(notes)

@@ -15,6 +15,7 @@ from django.urls import reverse
 from config.shared.database import database_now
 from contests.access import EVERYTHING
 from contests.admin.problems.fitting import unfitting_matters
+from contests.admin.shared.export_notes import limited_cells, unsettled_notes
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.manual_verdict import PARTIAL
 from contests.models import Activity, ContestSubmission, Participant, SubmissionKind
@@ -28,6 +29,7 @@ from contests.scoreboard.stored import folded
 from contests.site.board_pages import group_of, query_for
 from contests.site.viewer import Viewer
 from contests.situations.scores import score_of
+from contests.situations.settled import settlement_of
 from contests.situations.terms import Terms, terms_of
 from contests.standings.compute import EMPTY, Cell, Scoring
 from contests.standings.late import Lateness
@@ -173,9 +175,12 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
 def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
     """Return what the address asks for: all pupils or a `group`, all problems or those of a `part`."""
     contest = viewer.contest
-    board = board_of(contest, EVERYTHING, now=viewer.now)
+    settlement = settlement_of(contest, now=viewer.now)
+    board = settlement.board
     group = group_of(request, contest)
-    pupils = Paginator(pupils_of(contest, group), PAGE_SIZE).get_page(request.GET.get("page"))
+    exported = pupils_of(contest, group)
+    ids = [str(pupil.id) for pupil in exported]
+    pupils = Paginator(exported, PAGE_SIZE).get_page(request.GET.get("page"))
 
     part_of_lane = {str(task.lane_id): task.round for task in assignments_of(contest)}
     parts = list(dict.fromkeys(part_of_lane.values()))
@@ -188,7 +193,8 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
         "balloons": balloons,
         "rows": rows,
         "obstacles": obstacles_of(rows),
-        "outdated": [balloon for place, balloon in enumerate(balloons) if any(row.cells[place].is_outdated for row in rows)],
+        "unsettled": unsettled_notes(settlement, balloons, ids),
+        "limited": limited_cells(settlement, balloons, ids),
         "unfitting": list(unfitting_matters(contest)) if board.lacks_facts else [],
         "pupils": pupils,
         "parts": parts,

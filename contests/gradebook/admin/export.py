@@ -10,7 +10,7 @@ from django.utils.formats import date_format
 from django.utils.timezone import localtime
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING, Role, access_to
+from contests.access import Role, access_to
 from contests.admin.results.tables import as_number, table_file
 from contests.admin.shared.csv_table import csv_table
 from contests.admin.shared.page import contest_page
@@ -19,11 +19,11 @@ from contests.gradebook.admin import canvas
 from contests.models import Activity, Assignment, ManualGrade, Participant, Round
 from contests.models.options import is_class
 from contests.models.teams import listed_login_of, profile_of
-from contests.problems.same_judging import outdated_cells
-from contests.scoreboard.board import assignments_of, board_of
+from contests.scoreboard.board import assignments_of
 from contests.site.board_pages import group_of
 from contests.site.viewer import Viewer
 from contests.situations.scores import Score, possible_of, records_of
+from contests.situations.settled import settlement_of
 from contests.situations.terms import terms_of
 from contests.standings.compute import EMPTY, Row
 from contests.standings.points import add_points, format_points
@@ -45,8 +45,7 @@ def download(request: HttpRequest, viewer: Viewer, ending: str) -> HttpResponse:
     if layout == "canvas":
         heading, rows = _table_for_canvas(viewer.contest, group, part, now=viewer.now)
     elif layout == "moodle":
-        # Moodle gives up the whole import at a word in a column of points. The notes still name the excuse.
-        heading, rows = _table(viewer.contest, group, part, now=viewer.now, excused=None)
+        heading, rows = _table(viewer.contest, group, part, now=viewer.now, is_for_moodle=True)
     elif layout is None:
         heading, rows = _table(viewer.contest, group, part, now=viewer.now)
     else:
@@ -80,9 +79,11 @@ def _table(
     part: Round | None,
     *,
     now: datetime,
-    excused: str | None = "excused",
+    is_for_moodle: bool = False,
 ) -> tuple[list[str], list[list[object]]]:
-    table = _Table(contest, part, now, excused)
+    # Moodle gives up the whole import at a word in a column of points, or at a number outside its range.
+    excused = None if is_for_moodle else "excused"
+    table = _Table(contest, part, now, excused, limits_points=is_for_moodle)
     columns = [_with_worth(title, table.possible(lane)) for lane, title in table.titles.items()]
     rows = [[*_who(pupil), *table.results_of(pupil)] for pupil in pupils_of(contest, group)]
     return [*WHO, *columns, "Total", "Possible", "Notes"], rows
@@ -102,7 +103,7 @@ def _table_for_canvas(
     names = Counter(canvas.name_of(pupil) for pupil in pupils_of(contest, None))
     for pupil in pupils_of(contest, group):
         who = canvas.who(pupil, has_namesake=names[canvas.name_of(pupil)] > 1)
-        rows.append([*who, *table.settled_points_of(pupil)])
+        rows.append([*who, *table.results_of(pupil)[: len(worths)]])
     # Canvas finds an assignment by its title, so a problem must have the same one in each week's file.
     titles = _titles(list(assignments_of(contest)))
     headings = dict(zip(titles, canvas.heading(titles.values())[len(canvas.WHO) :], strict=True))
@@ -112,9 +113,19 @@ def _table_for_canvas(
 class _Table:
     """The results of a class in all weeks or in one. Problems are known by their lanes. `excused` stands in an excused cell."""
 
-    def __init__(self, contest: Activity, part: Round | None, now: datetime, excused: str | None) -> None:
+    def __init__(
+        self,
+        contest: Activity,
+        part: Round | None,
+        now: datetime,
+        excused: str | None,
+        *,
+        limits_points: bool = False,
+    ) -> None:
         self.contest, self.now, self.excused = contest, now, excused
-        self.board = board_of(contest, EVERYTHING, now=now)
+        self.limits_points = limits_points
+        self.settlement = settlement_of(contest, now=now)
+        self.board = self.settlement.board
         self.timetable = contest.timetable(of_all=True)
         problems = assignments_of(contest).filter(lane__in=list(self.board.problems))  # type: ignore[misc]
         if part:
@@ -124,7 +135,6 @@ class _Table:
         # This role sees each week from its start, also one with personal windows.
         access = access_to(contest, Role.HELPER, at=now)
         self.opened = {lane for lane, one in self.problems.items() if access.shows(one.round, at=now)}
-        self.outdated = outdated_cells(contest.submissions.all())
         grades = ManualGrade.objects.filter(team__activity=contest).values_list("team", "assignment__lane", "note")
         self.notes = {(str(team), str(lane)): note for team, lane, note in grades}
 
@@ -139,23 +149,21 @@ class _Table:
         counted = [lane for lane in self.problems if lane in self.opened or row.cells[lane] != EMPTY]
         records = records_of(board, pupil.id)
         scores = {lane: records[lane].score for lane in counted}
-        points = [_points(scores.get(lane), self.excused) for lane in self.problems]
-
+        unsettled = self.settlement.of(pupil.id).keys() & scores.keys()
         remarks = []
+        for lane in scores if self.limits_points else ():
+            if scores[lane].is_out_of_range and lane not in unsettled:
+                remarks.append(f"{self.titles[lane]}: limited from {format_points(scores[lane].points)}")
+                scores[lane] = scores[lane].within_range()
+        points = [None if lane in unsettled else _points(scores.get(lane), self.excused) for lane in self.problems]
+        total, possible = _totals(scores.values())
+
         for lane, title in self.titles.items():
             remarks += [f"{title}: {remark}" for remark in self._remarks(row, lane)]
         for lane in _beside_excuses(row, self.problems.values()):
             if lane in scores:
                 remarks.append(f"{self.titles[lane]}: not excused, and no submission counts")
-        return [*points, *_totals(scores.values()), "; ".join(remarks)]
-
-    def settled_points_of(self, pupil: Participant) -> list[object]:
-        """Return a pupil's points for a table without notes. A 0 that waits for a verdict is left out."""
-        row = self.board.row_of(pupil.id)
-        cells = row.cells if row else {}
-        waiting = {lane for lane, cell in cells.items() if cell.pending and not cell.is_graded}
-        found = zip(self.problems, self.results_of(pupil), strict=False)
-        return [None if lane in waiting and not points else points for lane, points in found]
+        return [*points, None if unsettled else total, possible, "; ".join(remarks)]
 
     def _remarks(self, row: Row, lane: str) -> Iterator[str]:
         """Yield a grade by hand, why the points can still change, or what late work has cost."""
@@ -165,10 +173,8 @@ class _Table:
             note = " ".join(self.notes.get((team, lane), "").split())
             yield f"{kind} ({note})" if note else kind
             return
-        if cell.pending:
-            yield "no verdict yet"
-        elif lane in self.outdated.get(team, ()):
-            yield "verdict from replaced tests"
+        if cause := self.settlement.of(team).get(lane):
+            yield cause
         elif cell.lateness and cell.lateness.percent:
             yield f"{cell.lateness.percent}% off for work that was {many(cell.lateness.days, 'day')} late"
         terms = terms_of(self.contest, self.problems[lane], self.timetable, team, at=self.now)

@@ -1,4 +1,4 @@
-"""Ask before a wrongly converted problem is converted again, and offer the rejudging afterwards."""
+"""Ask before a wrongly converted problem is converted again."""
 
 from collections.abc import Iterable
 from typing import Any

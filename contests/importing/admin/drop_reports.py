@@ -13,12 +13,10 @@ from django.urls import reverse
 from contests.importing.contest_package import SALT
 from contests.importing.drops.states import mark_of_questions
 from contests.importing.problems.adding import ONLY_PROBLEMS
-from contests.models import Activity, Assignment, CandidateState, ContestSubmission, Drop, DropCandidate, DropPurpose, DropState
+from contests.models import Activity, Assignment, CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.models.drops import IN_PROGRESS, NOT_ENDED
-from contests.problems.same_judging import outdated_in
 from contests.site.viewer import Viewer
-from judging.models import Job, StoredFile, present_version
-from judging.rules.states import OPEN
+from judging.models import StoredFile
 from judging.text import cut, many
 
 MOST_REFUSED = 200
@@ -163,13 +161,7 @@ def progress_of(drop: Drop) -> str:
 def replacement_result(problem: Assignment, state: str) -> str:
     if state == CandidateState.UNCHANGED:
         return f"Problem {problem.slug} has these files already. Nothing was changed."
-    # An open job keeps its version, so its verdict will be outdated too.
-    open_jobs = Job.objects.filter(lane=problem.lane_id, state__in=OPEN)
-    behind = open_jobs.exclude(version=present_version(problem)).values("submission")
-    sent = ContestSubmission.objects.counting().filter(lane=problem.lane_id)
-    needs_rejudge = sent.among(behind).exists() or outdated_in(sent)
-    advice = " Rejudge it if earlier verdicts may be wrong." if needs_rejudge else ""
-    return f"Problem {problem.slug} has a new package.{advice}"
+    return f"Problem {problem.slug} has a new package."
 
 
 def import_address(contest: Activity, **query: str) -> str:

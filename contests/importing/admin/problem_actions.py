@@ -6,7 +6,6 @@ from config.shared.admin.decorators import dialog_action
 from config.shared.admin.extensions import AdminExtension, register_extension
 from config.shared.admin.forms import ActionForm
 from config.shared.signing import actor
-from contests.admin.problems.rejudge_offer import offer_rejudging
 from contests.admin.shared.one_path import asking_in
 from contests.importing.admin.converting_again import ConvertAgainForm
 from contests.importing.admin.replacing import ReplacePackageForm, replace_package
@@ -22,7 +21,7 @@ class ProblemImportExtension(AdminExtension):
     @dialog_action(
         description="Replace ZIP",
         permissions=["judging.add_problemversion"],
-        help_text="Once the new package is read, it judges what $teams send. Earlier verdicts stay until you rejudge the problem.",
+        help_text="Once the new package is read, it judges what $teams send. Earlier submissions are judged again, on hold.",
         form_submit_text="Replace it",
         form_class=ReplacePackageForm,
         atomic=False,
@@ -36,7 +35,7 @@ class ProblemImportExtension(AdminExtension):
         description="Convert again",
         permissions=["judging.add_problemversion"],
         help_text="The original package is converted again into a new version, which judges all new submissions. "
-        "Earlier verdicts stay until you rejudge.",
+        "Earlier submissions are judged again, on hold.",
         form_submit_text="Convert it again",
         form_class=ConvertAgainForm,
         is_available=lambda row: converting_again.wrong_conversion(row) is not None,
@@ -45,7 +44,6 @@ class ProblemImportExtension(AdminExtension):
     def convert_again(self, request: HttpRequest, assignment: Assignment, form: ConvertAgainForm) -> str:
         with asking_in(request) as confirmed:
             converting_again.convert_again(assignment, confirmed=confirmed)
-        offer_rejudging(request, assignment)
         return f"Problem {assignment.slug} was converted again."
 
     @dialog_action(

@@ -2,5 +2,5 @@
 
 from contests.importing.problems.adding import Outcome, State, drop
 from contests.importing.problems.finding import Found, Search
-from contests.importing.problems.preparing import prepare, prepare_one
+from contests.importing.problems.preparing import prepare
 from contests.importing.problems.unpacking import unpacked

@@ -2,7 +2,7 @@
 
 import re
 import shutil
-from contextlib import AbstractContextManager, closing, nullcontext, suppress
+from contextlib import AbstractContextManager, nullcontext, suppress
 from dataclasses import replace
 from pathlib import Path, PurePosixPath
 from typing import IO
@@ -10,7 +10,7 @@ from typing import IO
 from contests.errors import PackageRefused
 from contests.importing.formats import Format, convert, format_of
 from contests.importing.formats.own_packages import account_for_package, add_loose_solutions
-from contests.importing.problems.finding import Found, Search
+from contests.importing.problems.finding import Found
 from contests.importing.problems.folders import copy_without_links, digest_of_files, digests, pack
 from contests.importing.problems.listing import Entry
 from contests.importing.problems.own_limits import add_stated_limits
@@ -32,15 +32,6 @@ from runners.agent.rules.harmless_settings import MAX_SECONDS
 CONVERTED = ": converted to an ICPC package."
 LETTERED = re.compile(r"([A-Za-z])|([A-Z])(?:_|\.| -|-(?!th\b)).+")
 """Names that give a problem's letter: B, B-bellows, B_bellows."""
-
-
-def prepare_one(source: Source, *, name: str) -> tuple[Package, StoredFile]:
-    """Prepare the only problem of a folder or ZIP. Raises as `prepare` does."""
-    with closing(Search().problems_in(source, name=name)) as found:
-        prepared = prepare(next(found))
-        if next(found, None):
-            raise PackageRefused("It holds several problems. Choose the ZIP of one.")
-    return prepared
 
 
 def prepare(found: Found, *, earlier: StoredFile | None = None) -> tuple[Package, StoredFile]:

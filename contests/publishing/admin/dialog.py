@@ -1,6 +1,5 @@
 """The dialog that publishes final results, and the line that says what was published."""
 
-from collections import Counter
 from collections.abc import Iterator
 from dataclasses import asdict, replace
 from functools import cached_property
@@ -12,23 +11,21 @@ from django.utils.safestring import SafeString
 from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin import html
-from config.shared.admin.confirmation import ConfirmSummaryMixin, ConfirmWarningsMixin
+from config.shared.admin.confirmation import ConfirmSummaryMixin
 from config.shared.admin.forms import ReasonForm
+from config.shared.database import database_now
 from contests import publishing
 from contests.admin.problems.fitting import unfitting_matters
+from contests.admin.shared.export_notes import unsettled_notes
 from contests.matters import Matter
 from contests.models import Activity
 from contests.models.options import is_class
-from contests.problems.earlier_code import unequal_code_warnings, what_changed
-from contests.problems.own_types import is_own_type
-from contests.problems.same_judging import outdated_in
 from contests.publishing import Override, Readiness
 from contests.publishing.admin.cut_offs import cut_offs
 from contests.publishing.medals import proposed_medals
 from contests.registry import BEFORE_PUBLISHING
-from contests.scoreboard.board import assignments_of
 from contests.site.wording import worded
-from judging.models import Lane
+from contests.situations.settled import settlement_of
 from judging.text import many
 
 LATER = {"required": "Tick this, or publish later."}
@@ -42,7 +39,7 @@ def medals_field(label: str, help_text: str = "") -> forms.IntegerField:
     )
 
 
-class PublishResultsForm(ConfirmWarningsMixin, ConfirmSummaryMixin, ReasonForm):
+class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
     """Why they are final, beside what they rest on; what is not finished must be overridden by name."""
 
     despite_open = forms.BooleanField(
@@ -52,8 +49,9 @@ class PublishResultsForm(ConfirmWarningsMixin, ConfirmSummaryMixin, ReasonForm):
         error_messages=LATER,
     )
     despite_unjudged = forms.BooleanField(
-        label="Publish although not everything has a verdict",
-        help_text=f"{PROVISIONAL} To avoid that, first rejudge those submissions, or choose Do not count for each.",
+        label="Publish although not every result is settled",
+        help_text=f"{PROVISIONAL} To avoid that, settle what is listed above. "
+        "Rejudge a submission that was given up, or choose Do not count.",
         widget=UnfoldBooleanSwitchWidget,
         error_messages=LATER,
     )
@@ -67,8 +65,7 @@ class PublishResultsForm(ConfirmWarningsMixin, ConfirmSummaryMixin, ReasonForm):
     silver = medals_field("Silver medals")
     bronze = medals_field("Bronze medals")
     extra_bronze = medals_field("Extra bronze medals", "Tied $teams get the same medal. With no medals at all, there are no honors either.")
-    field_order = ("anyway", "despite_open", "despite_unjudged", "despite_unanswered", "gold", "silver", "bronze", "extra_bronze", "reason")
-    warns_on_opening = True
+    field_order = ("despite_open", "despite_unjudged", "despite_unanswered", "gold", "silver", "bronze", "extra_bronze", "reason")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -99,12 +96,6 @@ class PublishResultsForm(ConfirmWarningsMixin, ConfirmSummaryMixin, ReasonForm):
         medals = replace(self.medals, **{name: cleaned_data.get(name) or 0 for name in asdict(self.medals) if name in self.data})
         return cleaned_data | {"medals": medals, "despite": [each for each in Override if cleaned_data.get(f"despite_{each}")]}
 
-    def get_consequences(self) -> list[str]:
-        """An own judge can change without any operator's decision, so this is the only question."""
-        lanes = Lane.objects.filter(assignment__round__activity=self.obj)
-        unfitting = [f"{one.bold} {one.rest}" for one in self.unfitting]
-        return [*_replaced(self.obj, of_own_types=True), *unequal_code_warnings(lanes), *unfitting]
-
     def get_digest(self) -> str:
         """The sum of what would be published."""
         return self.ready.sum
@@ -116,7 +107,9 @@ class PublishResultsForm(ConfirmWarningsMixin, ConfirmSummaryMixin, ReasonForm):
         yield f"{many(ready.open, 'job')} not over yet." if ready.open else "Every job is over."
         for one in publishing.held_rejudgings(self.obj):
             yield html.part("publishing/operators/on_hold.html", contest=self.obj, rejudging=one)
-        yield from _replaced(self.obj, of_own_types=False)
+        if ready.unsettled:
+            settlement = settlement_of(self.obj, now=database_now())
+            yield from (f"Not settled: {line}" for line in unsettled_notes(settlement, settlement.board.balloons))
         for question in self.unfitting:
             if self.request.user.has_perm(question.permission):
                 yield html.ask(question.button, question.address, "link")
@@ -130,16 +123,6 @@ class PublishResultsForm(ConfirmWarningsMixin, ConfirmSummaryMixin, ReasonForm):
         )
         if not is_class(self.obj):
             yield from cut_offs(self.obj, self.medals)
-
-
-def _replaced(contest: Activity, *, of_own_types: bool) -> Iterator[str]:
-    problems = [one for one in assignments_of(contest) if is_own_type(one.problem.problem_type) == of_own_types]
-    submissions = contest.submissions.filter(lane__in=[problem.lane_id for problem in problems])
-    outdated = Counter(sent.lane_id for sent in outdated_in(submissions))
-    for problem in problems:
-        if count := outdated[problem.lane_id]:
-            changed = what_changed(problem.slug, problem.problem.problem_type)
-            yield f"{changed} Still with an earlier verdict: {many(count, 'submission')}."
 
 
 def _audited(ready: Readiness) -> Iterator[object]:

@@ -17,7 +17,6 @@ from config.shared.pages.not_done import SHOWS_QUESTIONS, complain, with_form_st
 from config.shared.pages.refusals import typed_in
 from config.shared.signing import actor
 from contests.access import has_started
-from contests.admin.problems.rejudge_offer import offer_rejudging
 from contests.admin.shared.one_path import EFFECTS_SEEN, asking_in
 from contests.admin.shared.page import contest_page, note, shown
 from contests.errors import PackageRefused
@@ -157,7 +156,6 @@ def _change(request: HttpRequest, subject: Subject, content: WrittenProblem, *, 
     messages.success(request, " ".join(sentences))
     if saved.changes_judging:
         trials.prove(assignment, by=actor(request))
-        offer_rejudging(request, assignment)
 
 
 def _show(request: HttpRequest, viewer: Viewer, subject: Subject, form: ProblemForm, **state: object) -> HttpResponse:

@@ -14,7 +14,6 @@ from config.shared.admin.decorators import dialog_action
 from config.shared.admin.extensions import AdminExtension, register_extension
 from config.shared.admin.forms import ActionForm
 from config.shared.signing import actor
-from contests.admin.problems.rejudge_offer import offer_rejudging
 from contests.admin.shared.one_path import asking_in
 from contests.admin.shared.page import limit_in
 from contests.errors import PackageRefused
@@ -103,7 +102,7 @@ class RenewalExtension(AdminExtension):
         description="Renew",
         permissions=[EDIT],
         help_text="Assize makes a new version of the problem with the same function calls. That version judges all new submissions. "
-        "Earlier verdicts stay until you rejudge.",
+        "Earlier submissions are judged again, on hold.",
         form_submit_text="Renew it",
         form_class=RenewalForm,
         is_available=needs_renewal,
@@ -124,5 +123,4 @@ class RenewalExtension(AdminExtension):
         with asking_in(request) as confirmed:
             save_edit(draft, Edit(version, shown, renewed), confirmed=confirmed)
         trials.prove(assignment, by=actor(request))
-        offer_rejudging(request, assignment)
         return f"Problem {assignment.slug} was renewed."

@@ -6,9 +6,9 @@ from contextlib import ExitStack, closing
 import pytest
 
 from config.shared.database import database_now
-from contests.admin.rejudgings.outdated import count_outdated
 from contests.models import Assignment
 from contests.situations.terms import UsedTries, read_tries
+from contests.submissions.outdated_rejudgings import count_outdated
 from judging import queue
 from judging.channel.messages import document
 from judging.errors import SubmissionLimit

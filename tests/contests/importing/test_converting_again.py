@@ -11,7 +11,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from contests.importing.formats.unit_tests.layout import LAYOUT_FILE
-from contests.importing.problems import converting_again, prepare_one
+from contests.importing.problems import converting_again
 from contests.models import Activity, VersionOrigin
 from contests.problems import packages
 from contests.problems.stored_findings import stored_findings
@@ -21,7 +21,7 @@ from judging.files.blobs import open_file
 from judging.models import Problem, present_version
 from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, logged_in
 from tests.support.contests import API, program
-from tests.support.dropping import archive, drop, problem
+from tests.support.dropping import archive, drop, prepare_one, problem
 from tests.support.foreign_problems import cms, dmoj, dmoj_tests
 from tests.support.levels import first_in_gate
 from tests.support.reading import attributes, words

@@ -13,7 +13,6 @@ from django.utils import timezone
 from contests.api.packages import versions_for
 from contests.importing.copying import copy_problems
 from contests.importing.generating.building import build_version
-from contests.importing.problems import prepare_one
 from contests.models import Activity, Assignment
 from contests.pools import routing
 from contests.problems import packages
@@ -26,7 +25,7 @@ from runners.agent.packages.icpc.generating_plan import GENERATED as VERDICT
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from tests import factories
 from tests.support.dialogs import filled
-from tests.support.dropping import archive, drop, under
+from tests.support.dropping import archive, drop, prepare_one, under
 from tests.support.ledger import equal
 from tests.support.queue import holder, report, token_of
 from tests.support.reading import elements, words

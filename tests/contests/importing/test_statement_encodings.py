@@ -6,12 +6,11 @@ import zipfile
 import pytest
 
 from contests.errors import PackageRefused
-from contests.importing.problems import prepare_one
 from contests.problems import packages
 from contests.problems.statements.background import pages_of
 from contests.problems.statements.contents import extracted
 from judging.files.blobs import open_file
-from tests.support.dropping import archive, problem
+from tests.support.dropping import archive, prepare_one, problem
 from tests.support.foreign_problems import cms
 
 pytestmark = pytest.mark.django_db

@@ -11,6 +11,7 @@ from django.utils import timezone
 
 from contests.importing.copying import copy_problems
 from contests.models import Assignment
+from contests.situations.settled import Cause, settlement_of
 from contests.submissions.submit import submit
 from judging import queue
 from judging.models import Job, Verification, present_version
@@ -254,6 +255,21 @@ def test_a_problem_that_is_being_judged_is_not_stopped_and_the_overview_asks(jur
 
     assert claim(box).row.id == receipt.job
     assert "its verdicts may be wrong" in words(jury.get("/admin/contest/cup/"))
+
+
+def test_the_verdicts_of_a_doubtful_problem_are_not_settled_until_the_jury_answers(jury, cup, box):
+    task = added(jury, cup, SOLVED | {"submissions/accepted/b.cpp": "int main() { }"})
+    send(task)
+    tried(box, "Accepted")
+    report(claim(box))
+    assert not settlement_of(cup, now=timezone.now()).unsettled
+
+    tried(box, "Wrong answer")
+    [cells] = settlement_of(cup, now=timezone.now()).unsettled.values()
+    assert list(cells.values()) == [Cause.DOUBTFUL]
+
+    say_it_is_right(jury, task)
+    assert not settlement_of(cup, now=timezone.now()).unsettled
 
 
 def test_an_answer_lasts_for_later_versions_and_copies(jury, cup, box):

@@ -8,13 +8,13 @@ from django.core.exceptions import ValidationError
 from django.db import connection, transaction
 
 from config.shared.database import database_now
-from contests.admin.shared.replaced import awaiting_rejudge
 from contests.changes.warnings import warnings_of
 from contests.importing.contest_copy import copy_contest
 from contests.importing.copying import copy_problems
 from contests.models import Activity, Assignment
 from contests.pools.routing import assign, set_time_factors
 from contests.problems import trials
+from contests.problems.outdated import awaiting_rejudge
 from contests.problems.packages import set_time_limit
 from contests.problems.statements import statement_of
 from contests.problems.time_factors import factors_in_effect, other_limits, read_factors, written

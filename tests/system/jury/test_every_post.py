@@ -15,7 +15,6 @@ from contests.access import EVERYTHING
 from contests.changes.compare import compare
 from contests.clarifications import questions as clarifications
 from contests.gradebook.grades import give_grade
-from contests.importing.problems import prepare_one
 from contests.models import (
     Activity,
     Assignment,
@@ -45,7 +44,7 @@ from runners.models import Pool, Runner
 from tests import factories
 from tests.contests.changes.scene import HOUR, echo_package, judged, typed
 from tests.support.alert_receiver import receiving
-from tests.support.dropping import archive, drop_from_page, problem
+from tests.support.dropping import archive, drop_from_page, prepare_one, problem
 from tests.support.foreign_problems import dmoj_tests
 from tests.support.open_forms import form_with, posted, values_in
 from tests.support.queue import report

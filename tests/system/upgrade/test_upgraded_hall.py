@@ -4,12 +4,14 @@ import pytest
 from django.contrib.auth.models import User
 from django.urls import reverse
 
+from config.shared.database import Clock
 from contests.accounts import openid
 from contests.admin.problems.rows import rows_of
-from contests.models import Activity, ContestSubmission, Participant
+from contests.models import Activity, ChangedLane, ContestSubmission, Participant
 from contests.problems.same_judging import outdated_in
+from contests.submissions.rejudge_outdated import rejudge_outdated
 from judging import queue
-from judging.models import Incident, Job
+from judging.models import Incident, Job, RejudgingItem
 from tests.factories import logged_in
 from tests.support import queue as verbs
 from tests.support.ledger import equal
@@ -46,6 +48,14 @@ def test_a_verdict_is_still_outdated_and_one_by_hand_keeps_its_reason(release):
 
     assert [str(sent.id) for sent in outdated] == [release.outdated]
     assert "Udo showed it on paper." in words(page)
+
+
+def test_the_outdated_verdict_is_rejudged_on_hold_by_itself(release):
+    while ChangedLane.objects.filter(due_at__lte=Clock()).exists():
+        rejudge_outdated()
+
+    rejudged = RejudgingItem.objects.filter(rejudging__gives_way=True, aside=True)
+    assert release.outdated in [str(item.submission_id) for item in rejudged]
 
 
 def test_a_personal_code_still_moves_its_place(release, settings):

@@ -1,6 +1,5 @@
-"""Find the outdated verdicts for a polled page, which cannot afford to read all verdicts."""
+"""Find the outdated verdicts without reading all verdicts, which a polled page cannot afford."""
 
-from collections import Counter
 from collections.abc import Mapping
 from uuid import UUID
 
@@ -8,9 +7,10 @@ from django.db.models import Exists, Max, OuterRef, Q, QuerySet
 
 from contests.models import ContestSubmission
 from contests.problems.earlier_code import results_of_other_code
-from contests.problems.earlier_limits import CHANGES
+from contests.problems.earlier_limits import CHANGES, needs_time_limit
+from contests.problems.kept_verdicts import kept_among
 from contests.problems.same_judging import outdated_in, with_other_tests
-from judging.models import ItemState, Job, ProblemVersion, RejudgingItem, Submission, facts_of
+from judging.models import ItemState, Job, ProblemVersion, RejudgingItem, Submission
 from judging.rejudging.start import LIVE
 from judging.rules.states import OPEN
 
@@ -18,15 +18,22 @@ Present = Mapping[UUID, ProblemVersion]
 """The version that judges each lane now."""
 
 
-def awaiting_rejudge(present: Present) -> Counter[UUID]:
-    """Count by lane those without an open job or a live rejudging."""
+def awaiting_rejudge(present: Present) -> list[ContestSubmission]:
+    """Return the unanswered ones that have neither an open job nor a live rejudging."""
     open_jobs = Job.objects.filter(submission=OuterRef("id"), state__in=OPEN)
     items = RejudgingItem.objects.filter(submission=OuterRef("id"), rejudging__state__in=LIVE)
     idle = Submission.objects.filter(
         ~Exists(open_jobs),
         ~Exists(items.exclude(state=ItemState.SKIPPED)),
     )
-    return Counter(sent.lane_id for sent in outdated_of(idle, present))
+    return unanswered_of(idle, present)
+
+
+def unanswered_of(submissions: QuerySet[Submission], present: Present) -> list[ContestSubmission]:
+    """Return those whose verdict is outdated, unless the jury has said that it stands."""
+    outdated = outdated_of(submissions, present)
+    kept = kept_among([sent.id for sent in outdated], present)
+    return [sent for sent in outdated if sent.id not in kept]
 
 
 def outdated_of(submissions: QuerySet[Submission], present: Present) -> list[ContestSubmission]:
@@ -58,14 +65,9 @@ def _saw_other_tests(present: Present) -> Q:
 def _saw_other_configuration(present: Present) -> Q:
     changes = CHANGES.filter(thread__in=list(present))
     # Nothing was judged before the first time limit.
-    unlimited = [lane for lane, version in present.items() if not _has_time_limit(version)]
+    unlimited = [lane for lane, version in present.items() if needs_time_limit(version)]
     changes = changes.exclude(thread__in=unlimited, data__was=None)
     found = Q()
     for lane, changed_at in changes.values_list("thread").annotate(Max("at")):
         found |= Q(lane=lane, created_at__lte=changed_at)
     return found
-
-
-def _has_time_limit(version: ProblemVersion) -> bool:
-    facts = facts_of(version)
-    return bool(facts and facts.limits.time_ms)

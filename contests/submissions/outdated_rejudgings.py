@@ -1,6 +1,5 @@
 """Find the verdicts from earlier tests or limits that applying a rejudging would leave."""
 
-from collections.abc import Sequence
 from uuid import UUID
 
 from django.db.models import Q, QuerySet
@@ -19,9 +18,13 @@ ON_HOLD = (RejudgingState.WORKING, RejudgingState.OPEN)
 
 
 def count_outdated(batch: Rejudging) -> int:
-    """Return how many submissions would have such a verdict, if the rejudging is on hold."""
+    return len(left_outdated_by(batch))
+
+
+def left_outdated_by(batch: Rejudging) -> list[UUID]:
+    """Return the submissions that would have such a verdict, if the rejudging is on hold."""
     if not batch.aside or batch.state not in ON_HOLD:
-        return 0
+        return []
     is_own = Q(id__in=batch.items.filter(state=ItemState.OPENED).values("job"))
     counting = ContestSubmission.objects.counting().filter(by_hand=False)
     covered = counting.among(covered_by(batch).values("id")).values("id")
@@ -31,14 +34,14 @@ def count_outdated(batch: Rejudging) -> int:
     newest = attempts.order_by("submission_id", "-attempt").distinct("submission_id")
     # The sweep carries its own waiting jobs over, and it cannot be applied before they end.
     deciding = Job.objects.filter(id__in=newest.values("id")).exclude(is_own, state=JobState.QUEUED)
-    jobs = list(deciding.only("lane", "version"))
+    jobs = list(deciding.only("lane", "version", "submission").order_by("place"))
     present = present_versions(Lane.objects.filter(id__in={job.lane_id for job in jobs}))
     versions = {job.id: (job.version_id, present[job.lane_id].id) for job in jobs if job.lane_id in present}
     outdated = with_other_tests(versions)
     with_other_limit = results_with_other_limit(present, Coalesce(CLAIMED_AT, "claimed_at"))
     if judged_otherwise := with_other_limit | results_of_other_code(present):
         outdated |= set(deciding.filter(judged_otherwise).values_list("id", flat=True))
-    return len(outdated)
+    return [job.submission_id for job in jobs if job.id in outdated]
 
 
 def covered_by(batch: Rejudging) -> QuerySet[Submission]:
@@ -49,7 +52,8 @@ def covered_by(batch: Rejudging) -> QuerySet[Submission]:
     # An unopened item gets the present tests, and another rejudging has its own warning.
     taken = RejudgingItem.objects.filter(rejudging__state__in=ON_HOLD).exclude(state=ItemState.SKIPPED)
     is_opened = Q(id__in=batch.items.filter(state=ItemState.OPENED).values("submission"))
-    return covered.filter(is_opened | ~Q(id__in=taken.values("submission")))
+    is_due = Q(id__in=batch.items.filter(state=ItemState.WAITING).values("submission"))
+    return covered.filter(is_opened | ~Q(id__in=taken.values("submission"))).exclude(is_due)
 
 
 def warning_of(batch: Rejudging) -> str:
@@ -59,13 +63,5 @@ def warning_of(batch: Rejudging) -> str:
         return ""
     return (
         f"This rejudging is out of date: {many(count, 'submission')} would have a verdict from earlier tests or limits. "
-        "Choose Begin again on its page."
+        "It judges them again in a moment."
     )
-
-
-def warning_about(submissions: Sequence[UUID]) -> str:
-    """Return a sentence if a rejudging that is out of date has any of these submissions."""
-    holding = Rejudging.objects.filter(state__in=ON_HOLD, items__submission__in=submissions).distinct()
-    if not any(map(count_outdated, holding)):
-        return ""
-    return "That rejudging is out of date. Choose Begin again on its page, under Rejudgings."

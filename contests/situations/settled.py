@@ -1,0 +1,158 @@
+"""Say whether a team's result at a problem is settled. Files of grades, the API and publishing all ask here."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from datetime import datetime
+from enum import StrEnum
+from uuid import UUID
+
+from django.db.models import Q, QuerySet
+
+from contests.access import EVERYTHING
+from contests.models import Activity, Assignment
+from contests.problems.doubts import reviews_of
+from contests.problems.kept_verdicts import published_in
+from contests.problems.outdated import unanswered_of
+from contests.scoreboard.board import Board, assignments_of, board_of
+from contests.scoreboard.submissions import StoredSubmission
+from contests.scoreboard.unfitting import unfitting_in
+from contests.standings.compute import POINTS, Scoring, Submission, counted, team_row
+from contests.standings.points import ACCEPTED
+from judging.models import ItemState, Job, RejudgingItem, present_versions
+from judging.models import Submission as Sent
+from judging.models.counting import on_hold
+from judging.rejudging.start import LIVE
+from judging.rules.states import OPEN
+
+
+class Cause(StrEnum):
+    """Why a result is not settled, in the words of a file's notes."""
+
+    NO_VERDICT = "no verdict yet"
+    """A submission waits, or was given up."""
+    REJUDGED = "being rejudged"
+    OUTDATED = "verdict from replaced tests"
+    DOUBTFUL = "the problem is doubtful"
+    POINTS = "its points do not fit together"
+
+
+@dataclass(frozen=True, slots=True)
+class Settlement:
+    """The jury's board, and why its cells are not settled: by the team's id, and then by the lane's."""
+
+    board: Board
+    unsettled: Mapping[str, Mapping[str, Cause]]
+
+    def of(self, team: UUID | str) -> Mapping[str, Cause]:
+        return self.unsettled.get(str(team), {})
+
+
+@dataclass(frozen=True, slots=True)
+class _Doubts:
+    """What speaks against the runners' verdicts: of single submissions, and of whole lanes."""
+
+    of_submissions: Mapping[str, Cause]
+    of_lanes: Mapping[str, Cause]
+    published: frozenset[str]
+
+    def about(self, sent: StoredSubmission) -> Cause | None:
+        if sent.verdict is None:
+            return Cause.NO_VERDICT
+        if sent.by_hand:
+            return None
+        of_lane = None if sent.id in self.published else self.of_lanes.get(sent.problem)
+        return self.of_submissions.get(sent.id, of_lane)
+
+
+def settlement_of(
+    contest: Activity,
+    *,
+    now: datetime,
+    group: str | None = None,
+    team: UUID | None = None,
+) -> Settlement:
+    """Return the results with what is not settled in them. With a `team`, only its cells are looked at."""
+    # The board comes second. It then has no old verdict that was replaced before the doubts were read.
+    doubts = _read_doubts(contest, team)
+    board = board_of(contest, EVERYTHING, now=now, group=group)
+    entries = board.rows.entries
+    wanted = entries.keys() & {str(team)} if team else entries.keys()
+    unsettled = {key: dict(_unsettled_cells(board, key, doubts)) for key in wanted}
+    return Settlement(board, {key: cells for key, cells in unsettled.items() if cells})
+
+
+def _read_doubts(contest: Activity, team: UUID | None) -> _Doubts:
+    assignments = list(assignments_of(contest).select_related("lane", "round__activity"))
+    versions = present_versions(assignments)
+    present = {one.lane_id: versions[one.id] for one in assignments if one.id in versions}
+    submissions = Sent.objects.filter(lane__in=list(present))
+    if team:
+        submissions = submissions.filter(author=team)
+
+    of_submissions = dict.fromkeys(_being_rejudged(submissions), Cause.REJUDGED)
+    of_submissions |= {str(sent.id): Cause.OUTDATED for sent in unanswered_of(submissions, present)}
+    of_lanes = {one.assignment.lane_id: Cause.POINTS for one in unfitting_in(contest)}
+    of_lanes |= dict.fromkeys(_doubtful_lanes(assignments), Cause.DOUBTFUL)
+    published = frozenset(map(str, published_in(of_lanes, present)))
+    return _Doubts(of_submissions, {str(lane): cause for lane, cause in of_lanes.items()}, published)
+
+
+def _being_rejudged(submissions: QuerySet[Sent]) -> Iterator[str]:
+    """Yield those that get another verdict, or whose verdict Assize itself has put in doubt."""
+    # An operator's rejudging on hold may only be an experiment.
+    will_count = Q(rejudging__aside=False, state=ItemState.WAITING) | Q(rejudging__by="system")
+    items = RejudgingItem.objects.filter(will_count, rejudging__state__in=LIVE).exclude(state=ItemState.SKIPPED)
+    jobs = Job.objects.filter(~on_hold(), Q(state__in=OPEN) | Q(outcome__isnull=False))
+    for rows in (items, jobs):
+        yield from map(str, rows.filter(submission__in=submissions).values_list("submission", flat=True))
+
+
+def _doubtful_lanes(assignments: Sequence[Assignment]) -> list[UUID]:
+    with suppress(FileNotFoundError):
+        return [review.task.lane_id for review in reviews_of(assignments) if review.doubts]
+    # A lost package has its own alert. It must not keep the grades of an old class from being exported.
+    if len(assignments) == 1:
+        return []
+    return [lane for assignment in assignments for lane in _doubtful_lanes([assignment])]
+
+
+def _unsettled_cells(board: Board, team: str, doubts: _Doubts) -> Iterator[tuple[str, Cause]]:
+    entry = board.rows.entries[team]
+    lanes = {sent.problem for sent in entry.stored.submissions if doubts.about(sent)}
+    for lane in lanes & board.problems.keys():
+        if entry.row.cells[lane].is_graded:
+            continue
+        certain, uncertain = [], {}
+        for sent in entry.stored.submissions:
+            if sent.problem != lane:
+                continue
+            timed = sent.timed(board.rules, board.start)
+            if not board.rules.is_in_time(timed):
+                continue
+            if cause := doubts.about(sent):
+                uncertain[timed] = cause
+            else:
+                certain.append(timed)
+        causes = [cause for sent, cause in uncertain.items() if _could_change(board, sent, certain)]
+        if causes:
+            yield lane, min(causes, key=list(Cause).index)
+
+
+def _could_change(board: Board, sent: Submission, certain: list[Submission]) -> bool:
+    """Return True unless the team's `certain` submissions give its result, whatever becomes of this one."""
+    rules, problem = board.rules, board.problems[sent.problem]
+    if rules.scoring is Scoring.LAST:
+        return not any(other.at > sent.at for other in certain)
+    if rules.scoring not in POINTS:
+        # Before the first accepted one, it can still change the time.
+        return not any(other.verdict == ACCEPTED and other.at < sent.at for other in certain)
+    if problem.worth is None:
+        return True
+    team = board.rows.entries[sent.team].stored.team
+    secured = team_row(rules, [problem], team, counted(rules, certain, {team.id}, None), None).score
+    # An own judge can give a bonus above the problem's worth.
+    best = max(problem.worth, problem.points_of(sent.result) or 0)
+    # Late work can add single subtasks to those that were solved in time.
+    reachable = best if rules.scoring is Scoring.SUBTASKS else rules.after_deduction(sent, best)
+    return secured < round(reachable, rules.digits)

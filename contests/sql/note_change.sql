@@ -1,0 +1,21 @@
+-- Note the lanes whose verdicts a new version, a pin or another configuration can have made outdated, whatever made the change.
+-- The sweep then begins their rejudging (contests/submissions/rejudge_outdated.py).
+CREATE OR REPLACE FUNCTION contest_note_change() RETURNS trigger
+LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+BEGIN
+    INSERT INTO contests_changedlane (lane, due_at)
+        SELECT a.lane_id, judge_now() FROM contests_assignment a
+        WHERE a.problem_id = NEW.problem_id AND (TG_TABLE_NAME <> 'judging_lane' OR a.lane_id = NEW.id)
+        ORDER BY a.lane_id
+        ON CONFLICT (lane) DO UPDATE SET due_at = excluded.due_at;
+    RETURN NULL;
+END
+$$;
+-- The first migration runs this file too, before the later tables exist.
+DO $$ BEGIN IF to_regclass('contests_changedlane') IS NOT NULL THEN
+    CREATE OR REPLACE TRIGGER versions_change_verdicts AFTER INSERT ON judging_problemversion
+        FOR EACH ROW EXECUTE FUNCTION contest_note_change();
+    CREATE OR REPLACE TRIGGER lanes_change_verdicts AFTER UPDATE OF config, version_id ON judging_lane
+        FOR EACH ROW WHEN (OLD.config <> NEW.config OR OLD.version_id IS DISTINCT FROM NEW.version_id)
+        EXECUTE FUNCTION contest_note_change();
+END IF; END $$;
