@@ -159,6 +159,7 @@ class ImportTeamsForm(ReasonForm):
         if table.used and not is_clear:
             self._ask_about(table)
         self.notes += [f"Line {row.number} is above the headings and left out: {row.filled[0][:100]}" for row in table.titles]
+        self.notes += [f"Line {row.number} is not a person, and is left out: {row.filled[0][:100]}" for row in table.left_out]
         return table
 
     def _ask_about(self, table: Table) -> None:

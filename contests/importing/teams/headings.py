@@ -22,10 +22,10 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "number": "team number, team no, team nr, number, no, nr, #, team id, id",
         "affiliation": "affiliation, university, institution, school, college, organization, organisation, company, "
         "university name, institution name, school name, organization name",
-        "login": "login, username, login name, user, account",
+        "login": "login, username, login name, user, account, SIS login id",
         "password": "password",
         "seat": "seat, desk, room, location",
-        "group": "group, groups, category, site, division, class",
+        "group": "group, groups, category, site, division, class, section",
         "label": "label, team label",
         "icpc_id": "ICPC id, external id, reservation id",
         "country": "country, country code",

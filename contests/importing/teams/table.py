@@ -46,6 +46,8 @@ class Table:
     columns: list[str]
     has_headings: bool = False
     titles: Sequence[Row] = ()
+    left_out: Sequence[Row] = ()
+    """The rows of a gradebook that are not pupils."""
 
     @property
     def teams(self) -> list[Row]:
@@ -88,10 +90,13 @@ def parse(text: str, *, is_class: bool = False) -> Table:
     if stated := re.fullmatch(r'"?sep=([^\w" ])"?[,;\s]*', lines[0], re.IGNORECASE):
         lines[0] = ""
     separator = stated[1] if stated else _separator([line for line in lines if line.strip()])
-    table = _table(_rows(lines, separator))
-    if table.has_headings and any(row.fault for row in table.rows):
+    rows = list(_rows(lines, separator))
+    table = _table(rows)
+    if table.has_headings and any(row.fault for row in rows if row.number >= table.rows[0].number):
         with suppress(csv.Error):
             table = _table(_rows_with_line_breaks(lines, separator))
+    if table.has_headings:
+        _leave_out_rows_of_canvas(table)
     if len(table.teams) > MAX_TEAMS:
         raise PackageRefused(TOO_LONG)
     if any(any(row.cells[MAX_COLUMNS:]) for row in table.rows):
@@ -99,6 +104,32 @@ def parse(text: str, *, is_class: bool = False) -> Table:
     if is_class and table.has_headings:
         table.columns = columns_of_class(table.rows[0].cells)
     return table
+
+
+def _leave_out_rows_of_canvas(table: Table) -> None:
+    """Canvas's gradebook has rows about its assignments, and a pupil that it has made for the teacher's own trials."""
+    headings = [_plain(cell) for cell in table.rows[0].cells]
+    if "student" not in headings and "lastname" not in headings:
+        return
+    if not {"sis user id", "sis login id"} & set(headings) and not {"id", "section"} <= set(headings):
+        return
+    kept, left_out = [], []
+    for row in table.rows:
+        cells = dict(zip(headings, map(_plain, row.cells), strict=False))
+        name = cells.get("student") or f"{cells.get('lastname', '')} {cells.get('firstname', '')}".strip()
+        has_id = any(cells.get(heading) for heading in ("id", "sis user id", "sis login id"))
+        is_about_assignments = name in {"", "points possible"} and not has_id
+        # The test pupil's name is translated. Its login is a digest in every language.
+        is_test_pupil = name in {"student test", "test student"} or bool(re.fullmatch("[0-9a-f]{40}", cells.get("sis login id", "")))
+        if is_about_assignments or (is_test_pupil and not cells.get("sis user id")):
+            left_out.append(row)
+        else:
+            kept.append(row)
+    table.rows, table.left_out = kept, left_out
+
+
+def _plain(cell: str) -> str:
+    return " ".join(cell.replace(",", " ").replace("_", " ").casefold().split())
 
 
 def _table(found: Iterable[Row]) -> Table:
