@@ -41,10 +41,11 @@ def placeholder_login() -> str:
     return f"{PLACEHOLDER_PREFIX}{secrets.token_hex(8)}"
 
 
-def new_placeholder(contest: Activity) -> User:
-    account = User.objects.create(username=placeholder_login(), password=make_password(None))
-    ownership.set_owner([account], contest.organization_id)
-    return account
+def new_placeholders(contest: Activity, count: int) -> list[User]:
+    accounts = [User(username=placeholder_login(), password=make_password(None)) for _ in range(count)]
+    User.objects.bulk_create(accounts)
+    ownership.set_owner(accounts, contest.organization_id)
+    return accounts
 
 
 def place_with_code(typed: str) -> Participant | None:
@@ -100,7 +101,8 @@ def renew(team: Participant) -> str:
             # Its list and its exports have known it by this login.
             changed["listed_login"] = place.user.username
         if not profile.awaits_code:
-            _move(place, to=new_placeholder(place.activity))
+            [placeholder] = new_placeholders(place.activity, 1)
+            _move(place, to=placeholder)
         TeamProfile.objects.update_or_create(team=place, defaults=changed)
     return code
 

@@ -8,7 +8,7 @@ from zoneinfo import ZoneInfo
 
 from config.shared.database import database_now
 from contests.access import Role, access_to, clock_start, has_started
-from contests.accounts.personal_codes import new_placeholder
+from contests.accounts.personal_codes import new_placeholders
 from contests.models import Activity, Assignment, GroupProfile, Participant, Round, TeamProfile
 from contests.models.external_ids import keep_problem_id, problem_ids
 from contests.models.options import is_class
@@ -27,6 +27,7 @@ from judging.transactions import one_transaction
 from runners.keys import new_id
 
 PROBLEM_SETTINGS = ("submission_limit", "color", "points")
+TEAM_COLUMNS = ("name", "affiliation", "groups", "ranked", "seat")
 PROFILE_COLUMNS = ("external_id", "label", "icpc_id", "country", "logo_id", "code_state", "listed_login", *SCHOOL_FIELDS)
 
 
@@ -40,27 +41,29 @@ def copy_teams(contest: UUID, *, source: Activity) -> int:
         # A place with a personal code can have another account in each contest.
         listed = {_as_listed(team) for team in mine.filter(profile__code_state__gt="").select_related("profile", "user")}
         new = [team for team in others.order_by("number", "name") if _as_listed(team) not in listed]
-        free = (number for number in count(1) if number not in taken | {team.number for team in new})
-        for team in new:
-            number = team.number if team.number and team.number not in taken else next(free)
-            profile = TeamProfile.objects.filter(team=team).values(*PROFILE_COLUMNS).first()
-            # A personal code opens one place, so the copy of a place that still waits for its owner needs a code of its own.
-            awaits_code = profile is not None and profile["code_state"] == CodeState.AWAITED
-            made = Participant.objects.create(
-                activity=row,
-                user_id=new_placeholder(row).pk if awaits_code else team.user_id,
-                number=number,
-                name=team.name,
-                affiliation=team.affiliation,
-                groups=team.groups,
-                ranked=team.ranked,
-                seat=team.seat,
-            )
-            if profile:
-                TeamProfile.objects.create(team=made, **profile)
+        _add_copies(row, new, taken=taken)
         groups = source.group_profiles.values("kind", "name", "external_id", "short_name")
         GroupProfile.objects.bulk_create([GroupProfile(activity=row, **group) for group in groups], ignore_conflicts=True)
     return len(new)
+
+
+def _add_copies(contest: Activity, teams: list[Participant], *, taken: set[int | None]) -> None:
+    """Write the teams in bulk, because the caller holds the contest's lock. `taken` has the numbers of the contest's own."""
+    wanted = taken | {team.number for team in teams}
+    free = (number for number in count(1) if number not in wanted)
+    # A personal code opens one place, so the copy of a place that still waits for its owner needs a code of its own.
+    awaiting = [team.id for team in teams if profile_of(team).code_state == CodeState.AWAITED]
+    placeholders = dict(zip(awaiting, new_placeholders(contest, len(awaiting)), strict=True))
+    copies, profiles = [], []
+    for team in teams:
+        number = team.number if team.number and team.number not in taken else next(free)
+        columns = {name: getattr(team, name) for name in TEAM_COLUMNS}
+        copy = Participant(activity=contest, user=placeholders.get(team.id, team.user), number=number, **columns)
+        copies.append(copy)
+        if hasattr(team, "profile"):
+            profiles.append(TeamProfile(team=copy, **{name: getattr(team.profile, name) for name in PROFILE_COLUMNS}))
+    Participant.objects.bulk_create(copies)
+    TeamProfile.objects.bulk_create(profiles)
 
 
 def _as_listed(team: Participant) -> tuple[str, str]:

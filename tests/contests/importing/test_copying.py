@@ -2,7 +2,9 @@
 
 import pytest
 
-from contests.models import Assignment
+from contests.importing.copying import copy_teams
+from contests.models import Assignment, TeamProfile
+from contests.models.teams import CodeState
 from contests.pools import routing
 from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, UserFactory
@@ -34,6 +36,18 @@ def contest(db):
     contest = ActivityFactory(slug="autumn")
     ParticipantFactory(activity=contest, user__username="newts", number=17, name="Newts")
     return contest
+
+
+def test_more_teams_are_copied_with_no_more_statements(earlier, contest, django_assert_max_num_queries):
+    for number in range(40):
+        team = ParticipantFactory(activity=earlier, name=f"Pupil {number}")
+        TeamProfile.objects.create(team=team, code_state=CodeState.AWAITED, school_id=str(number))
+
+    with django_assert_max_num_queries(16):
+        assert copy_teams(contest.id, source=earlier) == 42
+
+    copies = contest.participants.filter(profile__code_state=CodeState.AWAITED).exclude(user__in=earlier.participants.values("user"))
+    assert sorted(copies.values_list("name", "profile__school_id")) == sorted((f"Pupil {number}", str(number)) for number in range(40))
 
 
 def test_teams_are_copied_once_and_keep_their_numbers_where_they_can(client, earlier, contest):
