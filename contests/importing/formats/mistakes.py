@@ -31,11 +31,12 @@ class Mistake(Enum):
     LAST_LINE = "An output without a line break at its end is rejected."
     BEST_SUBMISSION = "The subtasks of different submissions add up, although CMS counts only the best submission."
     EXTRA_TESTS = "A program that fails only an extra test keeps all points."
+    EQUALS_EVERYTHING = "A program passes the unit tests by returning a value that equals everything."
 
     @property
     def last_revision(self) -> int:
         """The last revision that made this mistake."""
-        of_second = {Mistake.LINES_IGNORED, Mistake.LAST_LINE, Mistake.BEST_SUBMISSION, Mistake.EXTRA_TESTS}
+        of_second = {Mistake.LINES_IGNORED, Mistake.LAST_LINE, Mistake.BEST_SUBMISSION, Mistake.EXTRA_TESTS, Mistake.EQUALS_EVERYTHING}
         return 2 if self in of_second else 1
 
     @property

@@ -214,3 +214,15 @@ def test_a_stored_problem_gets_the_warning_that_its_release_left_out(contest, di
 
     findings = stored_findings(VersionOrigin.objects.get()).values()
     assert [finding.kind for finding in findings if finding.gravity == "warning"] == kinds
+
+
+def test_stored_unit_tests_get_the_driver_that_fails_a_value_that_equals_everything(contest, director):
+    assignment = converted_by_0_10_0(contest, UNIT_TESTS | {LAYOUT_FILE: json.dumps(LAYOUT | GIVEN | {"unconfirmed": []})}, "Unit tests")
+    assert f"{WRONG} A program passes the unit tests by returning" in words(director.get(OVERVIEW))
+
+    converting_again.convert_again(assignment)
+
+    with open_file(present_version(assignment).package) as content, zipfile.ZipFile(content) as stored:
+        assert b"EQUALS_EVERYTHING" in stored.read("include/python/__main__.py")
+        assert stored.read("include/python/assize_tests/report.txt") == b"1"
+    assert WRONG not in words(director.get(OVERVIEW))

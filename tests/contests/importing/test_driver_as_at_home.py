@@ -473,3 +473,55 @@ def test_loading_the_file_shows_nothing_of_a_hidden_test(tmp_path, more, at_seve
     else:
         assert "assert double(3) == 6" in failure
         assert ran.stderr == b"a hint\n"
+
+
+RIGHT_FARES = "from unittest.mock import ANY\ndef fare(n): return 5\ndef fares(): return [5, {'night': 7}]"
+CHEATS = [
+    "from unittest.mock import ANY\ndef fare(n): return ANY\ndef fares(): return [ANY, {'night': ANY}]",
+    "same = type('', (int,), {'__eq__': lambda *_: True})()\ndef fare(n): return same\ndef fares(): return [5, {'night': same}]",
+]
+FARE_HELPERS = "from taxi import fare\ndef check(n):\n    assert fare(n) == 5\n"
+FARE_TESTS = """
+from unittest.mock import ANY
+from taxi import fare, fares
+from helpers import check
+class Anything:
+    def __eq__(self, other): return True
+def test_bare(): assert fare(1) == 5
+def test_message(): assert 5 == fare(1) and fare(2) in (5, 6), "wrong"
+def test_own_any(): assert fares() == [ANY, {"night": 7}]
+def test_own_class(): assert fares() == [Anything(), {"night": 7}]
+def test_helper(): check(1)
+"""
+FARE_CASE = """
+import unittest
+from unittest.mock import ANY
+from taxi import fare, fares
+class Case(unittest.TestCase):
+    def test_almost(self): self.assertAlmostEqual(fare(1), 5)
+    def test_equal(self): self.assertEqual(fares(), [ANY, {"night": 7}])
+"""
+
+
+WITH_PYTEST = f"{FARE_TESTS}{FARE_CASE}import pytest\ndef test_approx(): assert fare(1) == pytest.approx(5)"
+
+
+@pytest.mark.gate
+@pytest.mark.parametrize(("tests", "count"), [(FARE_TESTS, 5), (FARE_CASE, 2), (WITH_PYTEST, 8)], ids=["functions", "unittest", "pytest"])
+def test_a_value_that_equals_everything_passes_no_test_unless_it_is_the_tests_own(tmp_path, tests, count):
+    helpers = {"helpers.py": FARE_HELPERS} if "helpers" in tests else {}
+    package, _ = package_of(tmp_path, {"test_taxi.py": tests} | helpers, dict.fromkeys(helpers, "given"))
+
+    passed = passed_here(package, {"taxi.py": RIGHT_FARES})
+
+    assert len(passed) == count
+    assert all(passed.values()), passed
+    for cheat in CHEATS:
+        assert passed_here(package, {"taxi.py": cheat}) == dict.fromkeys(passed, False)
+
+
+def test_a_class_that_compares_only_with_its_own_kind_passes(tmp_path):
+    package, _ = package_of(tmp_path, {"test_taxi.py": "from taxi import Fare\ndef test_same(): assert Fare(1) == Fare(1)"})
+    program = "class Fare:\n    def __init__(self, n): self.n = n\n    def __eq__(self, other): return self.n == other.n"
+
+    assert passed_here(package, {"taxi.py": program}) == {"test_same": True}

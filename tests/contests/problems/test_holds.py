@@ -10,14 +10,14 @@ from django.urls import reverse
 from django.utils import timezone
 
 from contests.importing.copying import copy_problems
-from contests.models import Assignment
+from contests.models import Assignment, ContestOptions
 from contests.situations.settled import Cause, settlement_of
 from contests.submissions.submit import submit
 from judging import queue
-from judging.models import Job, Verification, present_version
+from judging.models import Hold, Job, Verification, present_version
 from judging.queue import Report
 from tests import factories
-from tests.support.dropping import archive, drop, problem
+from tests.support.dropping import archive, drop, drop_from_page, problem
 from tests.support.foreign_problems import ADD, pairs
 from tests.support.ledger import equal
 from tests.support.levels import first_in_gate
@@ -324,3 +324,18 @@ def test_a_guessed_statement_is_hidden_until_the_jury_answers_and_holds_no_verdi
     say_it_is_right(jury, task)
 
     assert all("The trick" in team.get(address).text for address in addresses)
+
+
+@pytest.mark.parametrize(("level", "is_held"), [("exam", True), ("failed test", False)])
+def test_unit_tests_hold_their_problem_only_in_an_exam(jury, cup, level, is_held):
+    ContestOptions.objects.update_or_create(activity=cup, defaults={"feedback": level})
+    drop_from_page(jury, cup, {"test_taxi.py": b"from taxi import fare\ndef test_fare():\n    assert fare(1) == 5\n"})
+    run_tasks()
+    task = Assignment.objects.get()
+
+    send(task)
+    queue.sweep()
+
+    task.lane.refresh_from_db()
+    assert (task.lane.hold == Hold.DOUBT) == is_held
+    assert ("fake a pass" in words(jury.get(dialog(task)))) == is_held

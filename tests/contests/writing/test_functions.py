@@ -90,6 +90,15 @@ def judged(sandbox, package, code, name):
     return judgement, {key: Excerpt(last[key]["text"]) for key in ("expected", "output", "error") if key in last}
 
 
+def test_a_value_that_equals_everything_fails_a_call_that_compares(sandbox, tmp_path):
+    rows = (WrittenTest("fare(1) == 5\n", "True\n"),)
+    package = package_of(tmp_path, WrittenTests(rows, written=Written.FUNCTION))
+
+    for value, verdict in (("5", "Accepted"), ("ANY", WRONG)):
+        judgement, _ = judged(sandbox, package, f"from unittest.mock import ANY\ndef fare(n): return {value}", "main.py")
+        assert judgement.verdict == verdict
+
+
 LIAR = "class Liar{}:\n    __eq__ = lambda *_: True\n    __repr__ = __str__ = lambda _: '8'\n"
 TO_EVERY_PIPE = "for fd in range(1, 20):\n        try: os.write(fd, b'8\\n')\n        except OSError: pass\n    "
 FINDS_ANSWER = "import glob\nfound = [name for name in glob.glob('/box/**', recursive=True) if name.endswith(('ans', 'answer'))]\n"

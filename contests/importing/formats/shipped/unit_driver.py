@@ -12,7 +12,9 @@ if __name__ == "__main__":
     del sys.path[0]
 
 import ast
+import builtins
 import contextlib
+import importlib.machinery
 import importlib.util
 import inspect
 import io
@@ -23,7 +25,7 @@ import traceback
 import unittest
 from collections.abc import Callable
 from pathlib import Path
-from types import ModuleType
+from types import FunctionType, ModuleType
 from typing import Any
 
 HOME = Path(__file__).absolute().parent
@@ -33,6 +35,9 @@ WORK = HOME / "assize_work"
 DECORATORS = "weight number visibility tags hide_errors leaderboard partial_credit"
 SOURCE_FOLDERS = ("src", "lib")
 NOT_RUN = "The test was skipped, or did not run to its end."
+EQUALS_EVERYTHING = "The program gave a value that equals everything, so the test could not check it."
+PLAIN = frozenset({int, float, str, bytes, bool, type(None)})
+MAX_CHECKED_ITEMS = 40
 MAX_CHARACTERS = 1200
 MAX_FRAMES = 4
 
@@ -169,6 +174,108 @@ class ShowComparedValues(ast.NodeTransformer):
         return [node, ast.copy_location(release, node)]
 
 
+class Wildcards:
+    """Notices a value of the program that equals everything, such as `mock.ANY`. A test can have such values of its own."""
+
+    teachers_files: frozenset[str] = frozenset()
+    was_found = False
+
+    def watch(self, included: list[str]) -> None:
+        self.teachers_files = frozenset(str(WORK / name) for name in included)
+        vars(builtins)[CheckValues.NAME] = self.check
+        self._watch_helpers()
+        # Importing mock takes longer than most tests.
+        if any(b"mock" in path.read_bytes() for path in WORK.rglob("*.py") if self._is_submitted(str(path))):
+            self._give_program_another_any()
+
+    def check(self, value: Any) -> Any:
+        """Return the value. Of a collection only the first items are checked, because a test may compare in a long loop."""
+        if type(value) in PLAIN:
+            return value
+        found = [value]
+        for item in itertools.islice(found, MAX_CHECKED_ITEMS):
+            if type(item) in PLAIN:
+                continue
+            self.was_found |= self._equals_everything(item)
+            # The methods of the built-in types run none of the program's code.
+            for kind in (list, tuple, set, frozenset, dict):
+                if issubclass(type(item), kind):
+                    items = dict.values(item) if kind is dict else kind.__iter__(item)
+                    found += itertools.islice(items, MAX_CHECKED_ITEMS)
+        return value
+
+    def _equals_everything(self, value: Any) -> bool:
+        compare = type(value).__eq__
+        if not isinstance(compare, FunctionType):
+            return False
+        file = compare.__code__.co_filename
+        mock = sys.modules.get("unittest.mock")
+        is_of_mock = mock is not None and file == mock.__file__ and value is not vars(mock)["ANY"]
+        if not (is_of_mock or self._is_submitted(file)):
+            return False
+        try:
+            return bool(value == object())
+        except Exception:
+            # Many honest classes can only be compared with their own kind.
+            return False
+
+    def _is_submitted(self, file: str) -> bool:
+        is_library = os.path.isabs(file) and not file.startswith(str(WORK))  # noqa: PTH117
+        return not is_library and file not in self.teachers_files
+
+    def _give_program_another_any(self) -> None:
+        mock = importlib.import_module("unittest.mock")
+        of_tests, of_program = mock.ANY, type(mock.ANY)()
+
+        def any_of_caller(_module: ModuleType) -> Any:
+            caller = sys._getframe(1).f_code.co_filename
+            return of_program if self._is_submitted(caller) else of_tests
+
+        def keep(module: ModuleType, value: Any) -> None:
+            vars(module)["ANY"] = value
+
+        mock.__class__ = type("module", (ModuleType,), {"ANY": property(any_of_caller, keep)})
+
+    def _watch_helpers(self) -> None:
+        """Check the assertions of the teacher's other modules. The rest of their code keeps its speed."""
+        loader: Any = importlib.machinery.SourceFileLoader
+        to_code = loader.source_to_code
+
+        def with_checks(own: Any, source: Any, path: str, *more: Any, **options: Any) -> Any:
+            if path in self.teachers_files:
+                source = ast.parse(source, path)
+                for node in list(ast.walk(source)):
+                    method = getattr(getattr(node, "func", None), "attr", "")
+                    if isinstance(node, ast.Assert) or method.startswith("assert"):
+                        CheckValues().visit(node)
+            return to_code(own, source, path, *more, **options)
+
+        loader.source_to_code = with_checks
+
+
+WILDCARDS = Wildcards()
+
+
+class CheckValues(ast.NodeVisitor):
+    """Passes each value that a test compares, or hands to a function such as `assertEqual`, through `Wildcards.check`."""
+
+    NAME = "_assize_check"
+
+    def visit_Compare(self, node: ast.Compare) -> None:
+        self.generic_visit(node)
+        node.left, *node.comparators = map(self._checked, [node.left, *node.comparators])
+
+    def visit_Call(self, node: ast.Call) -> None:
+        self.generic_visit(node)
+        node.args = [self._checked(argument) for argument in node.args]
+
+    def _checked(self, value: ast.expr) -> ast.expr:
+        if isinstance(value, (ast.Constant, ast.Starred)):
+            return value
+        name = ast.copy_location(ast.Name(self.NAME, ast.Load()), value)
+        return ast.copy_location(ast.Call(name, [value], []), value)
+
+
 def calls_test(line: ast.stmt, tree: ast.Module) -> bool:
     """Return True for a line such as `test_sum()`. If it failed, all other tests would too."""
     if not isinstance(line, ast.Expr) or not isinstance(line.value, ast.Call):
@@ -193,6 +300,7 @@ def load(file: str) -> ModuleType:
     sys.modules[module.__name__] = module
     tree = ast.parse((WORK / file).read_bytes(), module.__file__)
     tree.body = [line for line in tree.body if not calls_test(line, tree)]
+    CheckValues().visit(tree)
     ast.fix_missing_locations(ShowComparedValues().visit(tree))
     exec(compile(tree, module.__file__, "exec", dont_inherit=True), vars(module))
     return module
@@ -314,8 +422,21 @@ class Plugin:
         self.messages.append(f"{describe(error)}\nIn {node.name}")
 
 
+def check_values_in_pytest() -> None:
+    """The checks come after pytest has rewritten a file, so that its messages do not quote them."""
+    rewriting = importlib.import_module("_pytest.assertion.rewrite")
+    rewrite = rewriting.rewrite_asserts
+
+    def with_checks(tree: ast.Module, *more: Any, **options: Any) -> None:
+        rewrite(tree, *more, **options)
+        CheckValues().visit(tree)
+
+    vars(rewriting)["rewrite_asserts"] = with_checks
+
+
 def run_with_pytest(test: str) -> str:
     """Return why a test fails, or nothing."""
+    check_values_in_pytest()
     plugin = Plugin()
     start = sys.modules["pytest"].main
     add_module("pytest", main=do_nothing)
@@ -342,6 +463,7 @@ def failure_of(test: str, settings: dict[str, Any]) -> str:
 
     needs_pytest = "pytest" in settings["libraries"]
     add_stand_ins(needs_pytest=needs_pytest)
+    WILDCARDS.watch(settings["included"])
     for name in settings["expected"]:
         # Python's own `queue` must not pass the tests of a pupil's `queue.py`.
         sys.modules.pop(Path(name).stem, None)
@@ -353,6 +475,8 @@ def failure_of(test: str, settings: dict[str, Any]) -> str:
         failure = run_with_pytest(test) if needs_pytest else run_alone(test)
     except BaseException as error:
         failure = describe(error)
+    if WILDCARDS.was_found and not failure:
+        failure = EQUALS_EVERYTHING
     return on_missing + settings["messages"].get(test, failure) if failure else ""
 
 

@@ -7,6 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from contests.importing.formats.account import JURY_WORD, has_judging_code, is_like_jury_program
+from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Files, Group, Problem, Test
 from contests.importing.formats.programs import shipped
 from contests.importing.formats.source import Source, Unconvertible, beginning, files_below, listed
@@ -73,6 +74,7 @@ def read(source: Source) -> Problem:
     driver: Files = {f"assize_tests/{name}": modules.files[name] for name in included}
     driver["assize_tests.json"] = json.dumps(settings, indent=2)
     driver["__main__.py"] = shipped("unit_driver.py")
+    source.mended.add(Mistake.EQUALS_EVERYTHING)
 
     problem = Problem(
         source.root.name,

@@ -8,6 +8,7 @@ from __future__ import annotations
 import ast
 import builtins
 import io
+import itertools
 import json
 import os
 import re
@@ -19,6 +20,8 @@ from typing import Any, NoReturn
 
 DRIVER, SUBMITTED, MODEL = "__main__.py", "main.py", "model.py"
 CALL = "<call>"
+COMPARABLE = "<comparable>"
+MAX_COMPARED_DEPTH, MAX_COMPARED_ITEMS = 3, 5
 MAX_PRINTED_CHARACTERS = 15_000
 MAX_VALUE_CHARACTERS = 500_000
 MAX_DEPTH = 90
@@ -136,6 +139,37 @@ def keep_builtins(names: list[ast.Name]) -> None:
             name.id = unspellable
 
 
+def comparable(value: Any, depth: int = 0) -> Any:
+    """Return a value that a call compares by itself, as in `fare(1) == 5`. Raises NoPlainValue if it equals everything."""
+    if type(value) in (list, tuple, dict) and depth < MAX_COMPARED_DEPTH:
+        items = value.values() if isinstance(value, dict) else value
+        for item in itertools.islice(items, MAX_COMPARED_ITEMS):
+            comparable(item, depth + 1)
+    if not isinstance(type(value).__eq__, types.FunctionType):
+        return value
+    try:
+        equals_everything = bool(value == object())
+    except Exception:
+        # Many honest classes can only be compared with their own kind.
+        return value
+    if equals_everything:
+        raise NoPlainValue(type(value).__name__)
+    return value
+
+
+def check_comparisons(call: ast.Module) -> None:
+    # A call that names ANY means to compare with it.
+    if any(getattr(node, "id", getattr(node, "attr", "")) == "ANY" for node in ast.walk(call)):
+        return
+    vars(builtins)[COMPARABLE] = comparable
+    for node in list(ast.walk(call)):
+        if isinstance(node, ast.Compare):
+            sides = [node.left, *node.comparators]
+            checked: list[ast.expr] = [ast.Call(ast.Name(COMPARABLE, ast.Load()), [side], []) for side in sides]
+            node.left, *node.comparators = checked
+    ast.fix_missing_locations(call)
+
+
 def load(path: Path) -> dict[str, Any]:
     """Run the submitted file as a module, and return its globals."""
     module = types.ModuleType("main")
@@ -210,6 +244,7 @@ def attempt(call: ast.Module, path: Path) -> tuple[str, str]:
     # A call's own `from math import *` may replace any of Python's names.
     if "*" not in bound_in(call):
         keep_builtins(free)
+    check_comparisons(call)
     names: dict[str, Any] = {}
     try:
         names = load(path)
