@@ -35,8 +35,12 @@ class Feedback(TextChoices):
     FIRST_FAILED = "first failed", "The verdict and the number of the first failed test"
     SUBTASKS = "subtasks", "The result of each subtask"
     EVERYTHING = "everything", "The result, time and memory of each test"
-    FAILED_TEST = "failed test", "The result of each test, and the input and output of the first failed one"
+    FAILED_TEST = "failed test", "The result of each test, and the input and output of one failed test for each problem"
+    EACH_FAILED_TEST = "each failed test", "The result of each test, and the input and output of each submission's first failed test"
     EXAM = "exam", "Exam: only the samples' results, until everybody has finished"
+
+
+WITH_TEST_DATA = (Feedback.FAILED_TEST, Feedback.EACH_FAILED_TEST)
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,18 +56,27 @@ class FeedbackAccess:
     """The result, time and memory of each secret test."""
     failed_test_data: bool = False
     """The input and the outputs of the first failed test, even if it is secret."""
+    each_failed_test: bool = False
+    """Without this, a team whose work still counts gets the data of only one secret test for each problem."""
 
 
 def feedback_for(level: str, role: Role) -> FeedbackAccess:
     """Return what this role learns, at a contest's level of feedback, of a judgement whose verdict it may see."""
-    if role is Role.JURY or level in (Feedback.EVERYTHING, Feedback.FAILED_TEST, Feedback.EXAM):
-        return FeedbackAccess(samples=True, first_failed=True, subtasks=True, tests=True, failed_test_data=level == Feedback.FAILED_TEST)
+    if role is Role.JURY or level in (Feedback.EVERYTHING, Feedback.EXAM, *WITH_TEST_DATA):
+        return FeedbackAccess(
+            samples=True,
+            first_failed=True,
+            subtasks=True,
+            tests=True,
+            failed_test_data=level in WITH_TEST_DATA,
+            each_failed_test=level == Feedback.EACH_FAILED_TEST,
+        )
     return FeedbackAccess(level != Feedback.VERDICT, first_failed=level == Feedback.FIRST_FAILED, subtasks=level == Feedback.SUBTASKS)
 
 
 def level_for_newcomers(level: str) -> str:
     """Return the feedback of a contest's copy for practice. A secret test's data is only for the director's own teams."""
-    if level in (Feedback.FAILED_TEST, Feedback.EXAM):
+    if level in (Feedback.EXAM, *WITH_TEST_DATA):
         return Feedback.EVERYTHING
     return level
 

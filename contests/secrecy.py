@@ -87,6 +87,16 @@ class Secrecy:
         """Return True if an exam hid this part's results at an earlier moment."""
         return str(part) in withheld_parts(self.contest.feedback_level, self.timetable, at=at)
 
+    def shows_one_test(self, sent: ContestSubmission) -> bool:
+        """Return True while the team gets the data of only one secret test of this submission's problem.
+
+        Otherwise it could collect them all, and earn full points with a table of their answers.
+        """
+        if self.role is Role.JURY or not self.feedback.failed_test_data or self.feedback.each_failed_test:
+            return False
+        window = self.timetable.counting_window(self.timetable.part(sent.part_id), str(sent.team_id))
+        return not window.has_ended(database_now())
+
     def _hides_practice(self, lane: UUID) -> bool:
         if self.role is Role.JURY:
             return False

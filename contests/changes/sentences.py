@@ -33,6 +33,7 @@ DISCLOSED = {
     Secret.SUBTASKS: f"the result of each subtask in {PROBLEMS}",
     Secret.TESTS: f"the result of each secret test in {PROBLEMS}",
     Secret.FAILED_TEST_DATA: f"the input and expected output of a failed secret test in {PROBLEMS}",
+    Secret.EACH_FAILED_TEST: f"another secret test with each submission to {PROBLEMS}",
     Secret.EXACT_VERDICTS: f"the exact verdicts in {PROBLEMS}",
     Secret.OUTPUT: f"what their programs printed in {PROBLEMS}",
 }

@@ -28,6 +28,7 @@ def feedback_of(viewer: Viewer, sent: ContestSubmission, problem: Problem | None
         "has_points": told.has_points,
         "tests": told.tests,
         "judge_message": report.message,
+        "only_shown_test": report.only_shown_test,
         "tests_have_times": any(test.time_ms is not None for test in told.tests),
         "tests_have_scores": any(test.score is not None for test in told.tests),
         "tests_by_subtask": shows_subtasks and report.allowed.tests and len(report.subtasks) > 1,

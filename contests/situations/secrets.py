@@ -29,6 +29,7 @@ class Secret(Enum):
     SUBTASKS = auto()
     TESTS = auto()
     FAILED_TEST_DATA = auto()
+    EACH_FAILED_TEST = auto()
     EXACT_VERDICTS = auto()
     OUTPUT = auto()
 
@@ -87,6 +88,7 @@ def details_of(feedback: FeedbackAccess) -> set[Secret]:
         Secret.SUBTASKS: feedback.subtasks,
         Secret.TESTS: feedback.tests,
         Secret.FAILED_TEST_DATA: feedback.failed_test_data,
+        Secret.EACH_FAILED_TEST: feedback.each_failed_test,
     }
     return {secret for secret, is_shown in details.items() if is_shown}
 

@@ -11,12 +11,12 @@ from contests.access import FeedbackAccess, Role
 from contests.models import ContestSubmission
 from contests.problems.own_types import is_own_type
 from contests.problems.unit_tests import unit_tests_of
-from contests.secrecy import Secrecy, Sight
+from contests.secrecy import BEFORE_ANY_TEST, Secrecy, Sight
 from contests.submissions.details import Subtask, Test, details_of, failed_test_in, own_details
 from contests.submissions.evidence import end_of_printed
-from contests.visibility import counting_job
+from contests.visibility import attempts, counting_job
 from judging.json_documents import read_object
-from judging.models import Job, Lane
+from judging.models import Job, Lane, Result
 from runners.agent.rules.named_tests import MEMBER
 from runners.agent.rules.verdicts import SKIPPED, Verdict
 
@@ -33,6 +33,8 @@ class TeamReport:
     failed_test: int | None = None
     """The number of the first failed test, if the team may know it."""
     message: str = ""
+    only_shown_test: int | None = None
+    """The one secret test whose data the team gets, if this submission has failed another first."""
 
 
 def report_of(sent: ContestSubmission, secrecy: Secrecy, *, has_points: bool) -> TeamReport:
@@ -60,6 +62,9 @@ def report_of(sent: ContestSubmission, secrecy: Secrecy, *, has_points: bool) ->
     readable = [test for test in details.tests if (allowed.samples if test.is_sample else allowed.tests)]
     tests = _that_ran(readable, None if has_points else props.get("failedTest"))
     subtasks = details.subtasks if allowed.subtasks else ()
+    only_shown_test = _other_shown_test(sent, secrecy, job, tests)
+    if only_shown_test is not None:
+        allowed = replace(allowed, failed_test_data=False)
     if not is_jury:
         if allowed.failed_test_data:
             tests = _with_printed(job, tests)
@@ -67,7 +72,38 @@ def report_of(sent: ContestSubmission, secrecy: Secrecy, *, has_points: bool) ->
     message = details.message if is_jury or allowed.failed_test_data else ""
     failed = failed_test_in(props)
     names_test = allowed.first_failed and type(failed) is int
-    return TeamReport(job, compilation, tests, subtasks, allowed, failed if names_test else None, message)
+    return TeamReport(job, compilation, tests, subtasks, allowed, failed if names_test else None, message, only_shown_test)
+
+
+def _other_shown_test(sent: ContestSubmission, secrecy: Secrecy, job: Job, tests: Sequence[Test]) -> int | None:
+    """Return the first secret test that the team has ever failed at this problem, if it hides the data of this job's."""
+    first = first_failed_of(tests)
+    if first is None or first.is_sample or not secrecy.shows_one_test(sent):
+        return None
+    samples = {test.no for test in tests if test.is_sample}
+    own = ContestSubmission.objects.filter(team=sent.team_id, lane=sent.lane_id).values("id")
+    # Every attempt counts, in the order of the results. So neither a rejudging nor a slow program changes the test.
+    jobs = attempts().filter(submission__in=own, aside=False)  # type: ignore[misc]
+    results = Result.objects.filter(job__in=jobs.values("id"), created_at__lt=job.result.created_at)
+    for result in results.select_related("job").order_by("created_at"):
+        number = _failed_first(result)
+        if number is None or number in samples or number in unit_tests_of(result.job.version_id).hidden:
+            continue
+        return None if number == first.no else number
+    return None
+
+
+def _failed_first(result: Result) -> int | None:
+    props = read_object(result.props)
+    number = failed_test_in(props)
+    if type(number) is int:
+        return number
+    if result.verdict in BEFORE_ANY_TEST:
+        return None
+    # A runner need not name the test in its result.
+    details = own_details(props) or details_of(result.job)
+    first = first_failed_of(_that_ran(list(details.tests), None))
+    return first.no if first else None
 
 
 def props_for_team(sent: ContestSubmission, stored: str) -> dict[str, Any]:

@@ -52,6 +52,7 @@ SHOWN = {
     Feedback.EVERYTHING: {"said-of-sample", *NAMES},
     Feedback.EXAM: {"said-of-sample"},
     Feedback.FAILED_TEST: MARKS - {SECRET},
+    Feedback.EACH_FAILED_TEST: MARKS - {SECRET},
 }
 
 

@@ -336,6 +336,7 @@ LEARNED = {
     Feedback.SUBTASKS: {"sample", "subtask", "score"},
     Feedback.EVERYTHING: {"sample", "first failed", "time", "memory", "score"},
     Feedback.FAILED_TEST: {"sample", "first failed", "time", "memory", "score"},
+    Feedback.EACH_FAILED_TEST: {"sample", "first failed", "time", "memory", "score"},
     Feedback.EXAM: {"sample", "first failed", "time", "memory", "score"},
 }
 LEARNED_DURING_AN_EXAM = {"sample"}

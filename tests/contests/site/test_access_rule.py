@@ -238,7 +238,7 @@ def test_newcomers_get_the_originals_feedback_but_no_secret_test_and_no_exam():
     changed = {level: level_for_newcomers(level) for level in Feedback}
     changed = {level: new for level, new in changed.items() if new != level}
 
-    assert changed == {Feedback.FAILED_TEST: Feedback.EVERYTHING, Feedback.EXAM: Feedback.EVERYTHING}
+    assert changed == dict.fromkeys((Feedback.FAILED_TEST, Feedback.EACH_FAILED_TEST, Feedback.EXAM), Feedback.EVERYTHING)
 
 
 def test_the_jury_reads_each_test_at_any_level():

@@ -1,12 +1,17 @@
 """The level of feedback for classes shows the first failed test as a sample is shown, and never more than samples show."""
 
 import json
+import re
 
 import pytest
 
-from contests.access import Feedback, Role
-from contests.models import ContestOptions
+from config.shared.database import database_now
+from contests.access import WITH_TEST_DATA, Feedback, Role
+from contests.models import Activity, ContestOptions
+from contests.models.contests import LatePeriod
+from contests.schedule.kinds import KINDS
 from contests.site.differences import Excerpt, explain
+from judging.models import Problem
 from tests.support.reading import texts, words
 from tests.support.real_judging import CRASH, SUM_OF_ABSOLUTES, SUM_OF_NUMBERS
 from tests.support.site import judged_with
@@ -40,7 +45,53 @@ def test_no_other_level_shows_the_reported_data_of_a_secret_test(cup):
     for level in Feedback:
         ContestOptions.objects.update_or_create(activity=cup.activity, defaults={"feedback": level})
         page = words(pupil.get(f"/contests/cup/submissions/{sent.id}"))
-        assert ("-31337" in page) is (level == Feedback.FAILED_TEST), level
+        assert ("-31337" in page) is (level in WITH_TEST_DATA), level
+
+
+def failing_at(cup, number, **more):
+    """Return a submission that fails this test, whose data and message are `data-NUMBER`. Test 1 is a sample."""
+    tests = [{"no": no, "group": "secret" if no > 1 else "sample", "status": "Accepted", "timeMs": 1} for no in range(1, number + 1)]
+    tests[-1] |= {"status": "Wrong answer", "teamMessage": f"data-{number}"}
+    excerpt = {"text": f"data-{number}", "size": 6}
+    data = {"no": number} | dict.fromkeys(("input", "expected", "output", "error"), excerpt)
+    files = {"details": json.dumps({"tests": tests}).encode(), "jury": json.dumps({"tests": [data]}).encode()}
+    return judged_with(cup, files, **more)
+
+
+def collected(cup, submissions):
+    """Return the tests whose data each submission's page has, after checking that the API has the same."""
+    pupil, found = cup.browser(Role.TEAM), []
+    for sent in submissions:
+        page = pupil.get(f"/contests/cup/submissions/{sent.id}").content.decode()
+        document = pupil.get(f"/api/v1/activities/cup/submissions/{sent.id}").content.decode()
+        shown = set(re.findall(r"data-(\d)", page))
+        assert shown == set(re.findall(r"data-(\d)", document)), document
+        found.append("".join(shown))
+    return found
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("names_the_test", [True, False])
+def test_a_pupil_collects_only_one_secret_test_while_the_work_counts(cup, names_the_test):
+    cup.at("running")
+    Problem.objects.update(shows_messages=True)
+    ContestOptions.objects.create(activity=cup.activity, feedback=KINDS["class"].feedback)
+    numbers = [1, 3, 4, 2, 3, 1]
+    sent = [failing_at(cup, number, props=json.dumps({"failedTest": number} if names_the_test else {})) for number in numbers]
+
+    assert collected(cup, sent) == ["1", "3", "", "", "3", "1"]
+    page = words(cup.browser(Role.TEAM).get(f"/contests/cup/submissions/{sent[2].id}"))
+    assert "only one secret test of this problem: test 3." in page
+
+    ContestOptions.objects.update(feedback=Feedback.EACH_FAILED_TEST)
+    assert collected(cup, sent) == list("134231")
+
+    ContestOptions.objects.update(feedback=Feedback.FAILED_TEST)
+    Activity.objects.update(closes_at=database_now(), freeze_at=None)
+    assert collected(cup, sent) == list("134231")
+
+    LatePeriod.objects.create(activity=cup.activity, round=cup.activity.rounds.get(), percent_per_day=10, days=1)
+    assert collected(cup, sent) == ["1", "3", "", "", "3", "1"]
 
 
 @pytest.mark.exhaustive
@@ -53,7 +104,7 @@ def test_only_this_level_shows_the_first_failed_test(cup, really_judged):
     assert "Test 3: Wrong answer Expected -397, found 403 in line 1 of your output." in words(page)
     assert texts(page, ".failed-run pre") == ["3 -400 1 2", "-397", "403"]
     assert "-900" not in words(page)
-    for level in set(Feedback) - {Feedback.FAILED_TEST}:
+    for level in set(Feedback) - set(WITH_TEST_DATA):
         ContestOptions.objects.update(feedback=level)
         shown = " ".join(texts(pupil.get(address), "main"))
         assert not any(secret in shown for secret in ("-400", "-397", "found 403")), level

@@ -102,12 +102,26 @@ def test_of_the_secret_tests_only_the_first_failed_one_ever_shows_its_message(cu
         Feedback.SUBTASKS: ([], ["one"], None),
         Feedback.EVERYTHING: (ran, ["one"], 3),
         Feedback.FAILED_TEST: (ran, ["one", "three"], 3),
+        Feedback.EACH_FAILED_TEST: (ran, ["one", "three"], 3),
         Feedback.EXAM: ([], ["one"], None),
     }
 
     for level, shown in expected.items():
         report = report_at(level, cup, sent)
         assert (names(report), messages(report), report.failed_test) == shown, level
+
+
+@pytest.mark.quick
+def test_a_second_secret_test_shows_no_words_unless_the_teacher_shows_each(cup):
+    judged_by_a_package(cup)
+    tests = [test | {"status": "Accepted"} if test["no"] == 3 else test for test in TESTS]
+    second = cup.judged(cup.ravens, WRONG, props={MEMBER: {"tests": tests, "teamMessage": "four"}})
+
+    report = report_at(Feedback.FAILED_TEST, cup, second)
+
+    assert (messages(report), report.message, report.failed_test, report.only_shown_test) == (["one"], "", None, 3)
+    assert not report.allowed.failed_test_data
+    assert messages(report_at(Feedback.EACH_FAILED_TEST, cup, second)) == ["one", "four"]
 
 
 def test_a_team_reads_no_test_beyond_its_level_or_after_the_one_that_decided(cup):
