@@ -8,6 +8,7 @@ class ImportingConfig(FeatureConfig):
 
     name = "contests.importing"
     is_lazy = True
+    needs = ("contests.publishing",)
     commands = (
         ListedCommand("import_problems", "Add or update problems from folders or ZIP files"),
         ListedCommand("import_jury", "Make the accounts of judges and admins"),

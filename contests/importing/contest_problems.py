@@ -5,6 +5,7 @@ import shutil
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from pathlib import Path
+from typing import Any
 
 from django.conf import settings
 from django.core.exceptions import ValidationError
@@ -16,24 +17,27 @@ from contests.importing.problems.adding import PreparedPackage, prepare_limited,
 from contests.importing.problems.finding import NOTHING
 from contests.importing.problems.limits import points_of, set_limits
 from contests.importing.problems.listing import HANDOUT_FILE, Entry, entries_in
-from contests.models import Activity, Assignment
+from contests.models import Activity, Assignment, Round
 from contests.models.external_ids import keep_problem_id
-from contests.models.problems import HANDOUT
+from contests.models.problems import HANDOUT, PyPyByDefault
 from contests.pools.routing import configure
 from contests.problems import hidden_output, packages
-from contests.problems.own_types import validate_config, validate_new_type
+from contests.problems.own_types import is_own_type, validate_config, validate_new_type
 from contests.problems.statements import statement_of
 from contests.problems.statements.contents import extracted
 from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.sources import MAX_FILE_MB
 from contests.problems.trials import prove_later
+from contests.schedule.part_changes import MoveProblem
+from contests.schedule.store import save_change
 from contests.tasks import LimitExceeded
 from judging.errors import Refusal
 from judging.files import store
 from judging.files.images import IMAGE_TYPE
-from judging.json_documents import compact
+from judging.json_documents import compact, read_object
 from judging.models import StoredFile, present_version
 from judging.text import cut
+from runners.agent.packages.fact_records import Limits
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,14 +55,16 @@ class PreparedProblem:
     passed_over: tuple[str, ...]
     hides_output: bool = False
     config: str | None = None
-    """Of an own type."""
     hides_messages: bool = False
+    prefers_pypy: bool = False
+    settings: dict[str, Any] = field(default_factory=dict)
+    """Columns of its `Assignment`."""
 
     @property
     def seconds(self) -> float | None:
         """Return the time limit that it will have in the contest."""
-        own = self.package.facts.limits.time_ms if self.package.facts else None
-        time_ms = self.limits.get("timeMs", own)
+        own = self.package.facts.limits if self.package.facts else Limits()
+        time_ms = self.limits.get("timeMs", own.under(read_object(self.config or "")).time_ms)
         return time_ms / 1000 if time_ms else None
 
 
@@ -132,10 +138,11 @@ def _add(problems: ContestProblems, found: Found, folder: Path | None) -> None:
     try:
         prepared = prepare_limited(found)
         title = cut(entry.title, packages.TITLE_LENGTH) or prepared.package.title
+        config = _config_of(entry) if entry.config or entry.settings else None
         problem = PreparedProblem(
             package=replace(prepared.package, title=title),
             file=prepared.file,
-            limits=prepared.limits,
+            limits=prepared.limits if config is None else _changed_limits(prepared, config),
             statements=_statements(folder, entry),
             points=points_of(entry),
             external_id=prepared.external_id,
@@ -144,6 +151,9 @@ def _add(problems: ContestProblems, found: Found, folder: Path | None) -> None:
             passed_over=found.passed_over,
             hides_output=entry.hides_output,
             hides_messages=entry.hides_messages,
+            prefers_pypy=entry.prefers_pypy,
+            config=config,
+            settings=dict(entry.settings),
         )
         problems.ready.append(problem)
     except (PackageRefused, LimitExceeded) as refusal:
@@ -153,6 +163,15 @@ def _add(problems: ContestProblems, found: Found, folder: Path | None) -> None:
             problems.faults.append(f"{name}: {refusal.detail}")
     if entry.unused:
         problems.notes.append(f"{name}: not used from {entry.file}: {', '.join(entry.unused)}.")
+
+
+def _changed_limits(prepared: PreparedPackage, config: str) -> dict[str, int]:
+    """Return the listed limits that somebody has changed since our export. The others follow from package and configuration."""
+    own = prepared.package.facts.limits if prepared.package.facts else Limits()
+    own = own.under(read_object(config))
+    # The list has whole megabytes.
+    exported = {"timeMs": own.time_ms, "memoryBytes": own.memory_bytes and own.memory_bytes // 2**20 * 2**20}
+    return {name: limit for name, limit in prepared.limits.items() if limit != exported[name]}
 
 
 def _add_own_type(problems: ContestProblems, entry: Entry, folder: Path) -> None:
@@ -182,8 +201,7 @@ def _is_plain_file(path: Path) -> bool:
 def _prepare_own_type(entry: Entry, path: Path, title: str) -> PreparedProblem:
     """Store its file unread. Raises ValidationError, Refusal."""
     validate_new_type(entry.own_type)
-    config = compact(entry.config or None, most_bytes=settings.LIMITS.opaque_bytes)
-    validate_config(config)
+    config = _config_of(entry)
     statements = _statements(path.parent, entry)
     handout = path.with_name(HANDOUT_FILE)
     if _is_plain_file(handout):
@@ -205,7 +223,20 @@ def _prepare_own_type(entry: Entry, path: Path, title: str) -> PreparedProblem:
         hides_output=entry.hides_output,
         hides_messages=entry.hides_messages,
         config=config,
+        settings=dict(entry.settings),
     )
+
+
+def _config_of(entry: Entry) -> str:
+    """Raises PackageRefused."""
+    try:
+        config = compact(entry.config or None, most_bytes=settings.LIMITS.opaque_bytes)
+        validate_config(config)
+    except ValidationError as error:
+        raise PackageRefused(error.messages[0]) from error
+    except Refusal as refusal:
+        raise PackageRefused(refusal.detail) from refusal
+    return config
 
 
 def _statements(folder: Path | None, entry: Entry) -> dict[str, StoredFile]:
@@ -236,21 +267,27 @@ def typed_work_in_danger(contest: Activity, problems: Iterable[PreparedProblem])
             yield loss
 
 
-def use_problem(contest: Activity, problem: PreparedProblem) -> None:
+def use_problem(contest: Activity, problem: PreparedProblem, *, part: Round | None = None) -> None:
     """Add a problem under its own letter, unless another problem has that. Runs in the caller's transaction."""
     package = problem.package
-    task = packages.use(contest, package, problem.file, after_start=True)  # the import may just have set a past start
+    task = packages.use(contest, package, problem.file, after_start=True, part=part)  # the import may just have set a past start
+    if part and task.round_id != part.id:
+        save_change(contest, MoveProblem(task.id, part.id))
     letter = package.letter if package.letter and not packages.with_letter(contest, package.letter, but=task.id) else task.slug
     points = task.points if problem.points is None else problem.points
-    Assignment.objects.filter(id=task.id).update(slug=letter, color=package.color or task.color, points=points)
+    Assignment.objects.filter(id=task.id).update(slug=letter, color=package.color or task.color, points=points, **problem.settings)
     keep_problem_id(task, problem.external_id)
     prove_later.defer(assignment=str(task.id))
-    if not packages.was_edited_since(task, package, problem.file):
-        set_limits(task, problem.limits)
-    if problem.config is not None:
+    is_edited = packages.was_edited_since(task, package, problem.file)
+    if problem.config is not None and (is_own_type(package.problem_type) or not is_edited):
+        task.lane.config = problem.config
         configure(task, config=problem.config)
+    if not is_edited:
+        set_limits(task, problem.limits)
     if problem.hides_output:
         hidden_output.mark(task)
+    if problem.prefers_pypy:
+        PyPyByDefault.objects.get_or_create(assignment=task)
     if problem.hides_messages:
         packages.hide_messages(task)
     version = present_version(task)

@@ -2,7 +2,7 @@
 
 import re
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo
 
@@ -10,6 +10,7 @@ from django.utils import timezone
 
 from contests.errors import PackageRefused
 from contests.importing.documents import Record, text_of
+from contests.importing.own_settings import FACTORS_KEY, PARTS_KEY, SETTINGS_KEY, OwnSettings, read_own_settings
 from contests.standings.compute import Scoring
 from judging.text import duration
 
@@ -25,6 +26,7 @@ READ_KEYS = {
     *("id", "short_name", "name", "formal_name", "title", "description", "problems", "problemset", "tasks", "users"),
     *("start_time", "start", "end_time", "stop", "duration", *FREEZE_KEYS, "scoreboard_freeze", "scoreboard_freeze_time"),
     *("scoreboard_thaw_time", "penalty_time", "penalty", "scoreboard_type", "main_scoreboard_group_id", SCORING_KEY),
+    *(SETTINGS_KEY, PARTS_KEY, FACTORS_KEY),
 }
 
 
@@ -40,6 +42,7 @@ class ContestRules:
     penalty_minutes: int | None
     scoring: Scoring | None
     compile_errors_cost: bool | None = None
+    own: OwnSettings = field(default_factory=OwnSettings)
 
 
 def read_rules(document: Record, notes: list[str]) -> ContestRules:
@@ -61,7 +64,10 @@ def read_rules(document: Record, notes: list[str]) -> ContestRules:
         raise PackageRefused("scoreboard_type must be pass-fail or score.")
     thaw = _since(start, document, "scoreboard_thaw_time", notes)
     scoring = next((one for one in Scoring if one == text_of(document, SCORING_KEY)), SCORINGS.get(kind))
-    return ContestRules(title, start, length, freeze, thaw, _penalty(document), Scoring.SUBTASKS if is_cms else scoring)
+    if is_cms:
+        scoring = Scoring.SUBTASKS
+    own = read_own_settings(document, notes)
+    return ContestRules(title, start, length, freeze, thaw, _penalty(document), scoring, own=own)
 
 
 def _duration(text: str) -> timedelta | None:

@@ -2,7 +2,8 @@
 
 from collections.abc import Iterator
 from dataclasses import replace
-from datetime import timedelta
+from datetime import datetime, timedelta
+from zoneinfo import ZoneInfo
 
 from django.contrib.auth.models import User
 from django.contrib.auth.password_validation import validate_password
@@ -16,17 +17,22 @@ from contests.errors import ContestHasBegun, PackageRefused, RosterMoved, SentOu
 from contests.importing import participant_import
 from contests.importing.contest_package import ContestPackage
 from contests.importing.contest_problems import ContestProblems, use_problem
+from contests.importing.contest_rules import ContestRules
+from contests.importing.own_settings import save_own_settings
 from contests.importing.teams.lines import Line, lines_of
 from contests.importing.teams.table import parse
 from contests.models import Activity, Participant, TeamProfile
-from contests.schedule.contest_changes import SetTimes
+from contests.models.options import ContestKind
+from contests.schedule.copied_times import SetTimesAndParts, Shift
 from contests.schedule.plan import Plan
 from contests.schedule.store import AS_REQUESTED, lock_contest, preview, write_plan
-from contests.schedule.values import KEEP, shifted
+from contests.schedule.values import KEEP, PartTimes, Schedule, shifted
+from contests.standings.late import LatePenalty
 from judging.files import store
 from judging.models import StoredFile
 from judging.text import many
 from judging.transactions import one_transaction, other_cause
+from runners.keys import new_id
 
 MIN_PASSWORD_LENGTH = 8
 
@@ -62,14 +68,19 @@ def _is_weak(line: Line) -> bool:
     return False
 
 
-def times_in(package: ContestPackage, contest: Activity, *, past_start: bool = False) -> SetTimes:
-    """Return the contest's name and times. It keeps its own for what is missing, and without `past_start` for a start that is over."""
+def times_in(package: ContestPackage, contest: Activity, *, past_start: bool = False) -> SetTimesAndParts:
+    """Return the contest's name, times and parts. It keeps its own for what is missing, and without `past_start` for a start that is over.
+
+    Raises TimesRefused.
+    """
     rules = package.rules
     start = rules.starts_at if rules.starts_at and (past_start or rules.starts_at > database_now()) else contest.opens_at
     shift = start - contest.opens_at if start and contest.opens_at else timedelta()
-    times = SetTimes(start, shifted(contest.closes_at, shift), title=rules.title)
+    times = SetTimesAndParts(start, shifted(contest.closes_at, shift), title=rules.title)
     if start and rules.length:
         times = replace(times, closes_at=start + rules.length, freeze=None)
+    if rules.own.schedule:
+        times = _with_parts(times, rules, old_start=rules.own.schedule.start)
     if start is None or times.closes_at is None:
         return times
     length = times.closes_at - start
@@ -81,14 +92,37 @@ def times_in(package: ContestPackage, contest: Activity, *, past_start: bool = F
     return times
 
 
+def _with_parts(times: SetTimesAndParts, rules: ContestRules, *, old_start: datetime) -> SetTimesAndParts:
+    """Move the parts of our own export to the new start, as a copy of the contest would. Raises TimesRefused."""
+    parts = []
+    for position, part in enumerate(rules.own.parts):
+        late = LatePenalty(part.late_percent_per_day, part.late_days) if part.late_days else None
+        parts.append(PartTimes(new_id(), position, part.title, part.opens_at, part.closes_at, part.window_minutes, late))
+    try:
+        old_end = old_start + rules.length if rules.length else None
+        source = Schedule(new_id(), rules.title, old_start, old_start, old_end, parts=tuple(parts))
+        zone = ZoneInfo(rules.own.contest.get("time_zone", "UTC"))
+        shift = Shift(source, times.opens_at or old_start, zone, is_class=rules.own.options.get("kind") == ContestKind.CLASS)
+        if old_end is None:
+            times = replace(times, closes_at=None, freeze=None)
+        elif any(part.opens_at or part.closes_at for part in parts):
+            # The last deadline must still lie before the end.
+            times = replace(times, closes_at=shift.moved(old_end))
+        return replace(times, parts=[shift.moved_part(part) for part in parts])
+    except OverflowError as error:
+        raise TimesRefused("A part lies too far from the start.") from error
+
+
 def plan_times(package: ContestPackage, contest: Activity, *, past_start: bool = False) -> Plan:
     """Return what the package's times would do to the contest. Raises PackageRefused if that is more than an import asks for."""
     try:
         plan = preview(contest, times_in(package, contest, past_start=past_start))
     except (TimesRefused, SentOutside) as refusal:
         raise PackageRefused(f"The package's times do not fit this contest. {refusal.detail}") from refusal
-    if plan.cancelled:
-        raise PackageRefused(f"With the package's times, the contest ends before {plan.cancelled[0].after.title}. Change that part first.")
+    # A part that was called off in the package is called off here too.
+    imported = {str(part.id) for part in plan.after.parts[: len(package.rules.own.parts)]}
+    if cancelled := [part for part in plan.cancelled if part.after.id not in imported]:
+        raise PackageRefused(f"With the package's times, the contest ends before {cancelled[0].after.title}. Change that part first.")
     if not plan.is_confirmed_by(AS_REQUESTED):
         raise PackageRefused("The package's times would change results. Set the times with Change times first.")
     return plan
@@ -128,9 +162,12 @@ def take_over(
             if has_started(row, at=database_now()):
                 raise ContestHasBegun
             write_plan(row, plan_times(package, row, past_start=past_start))
+            save_own_settings(row, package.rules.own)
             Activity.objects.filter(id=row.id).update(**{name: value for name, value in rules.items() if value is not None})
+            parts = zip(package.rules.own.parts, row.rounds.all(), strict=False)
+            places = {problem: part for exported, part in parts for problem in exported.problems}
             for problem in problems.ready:
-                use_problem(row, problem)
+                use_problem(row, problem, part=places.get(problem.external_id))
             participant_import.add_teams(row.id, lines, accounts)
             for place, logo in package.logos.items():
                 _set_logo(row, lines[place].login, logos[logo])

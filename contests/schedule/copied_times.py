@@ -7,6 +7,7 @@ from zoneinfo import ZoneInfo
 
 from contests.access import clock_start, window_of
 from contests.errors import TimesRefused
+from contests.schedule.contest_changes import SetTimes
 from contests.schedule.part_changes import AddProblems, ends_too_late
 from contests.schedule.values import Change, PartTimes, PlacedProblem, Schedule
 
@@ -106,3 +107,16 @@ class CopyParts(Change):
 
     def apply(self, schedule: Schedule, now: datetime) -> Schedule:
         return schedule.with_parts(self.parts)
+
+
+@dataclass(frozen=True)
+class SetTimesAndParts(SetTimes):
+    """Also give the contest these parts. They take the places of its own in their order, and further own parts stay."""
+
+    parts: Sequence[PartTimes] = ()
+
+    def apply(self, schedule: Schedule, now: datetime) -> Schedule:
+        last = max((part.position for part in schedule.parts), default=0)
+        taken = [replace(new, id=old.id, position=old.position) for new, old in zip(self.parts, schedule.parts, strict=False)]
+        added = [replace(new, position=position) for position, new in enumerate(self.parts[len(taken) :], start=last + 1)]
+        return super().apply(schedule, now).with_parts([*taken, *added])

@@ -20,6 +20,7 @@ from contests.contest_api.formats import API_INFORMATION, Document, without_null
 from contests.contest_api.snapshot import snapshot_of
 from contests.contest_api.view import JURY, View, current_view
 from contests.importing.contest_rules import SCORING_KEY, SCORINGS
+from contests.importing.own_settings import SETTINGS_KEY, own_members, settings_of
 from contests.importing.problems.listing import (
     ANSWERS_KEY,
     CONFIG_KEY,
@@ -30,9 +31,11 @@ from contests.importing.problems.listing import (
     LEFT_BEHIND_KEY,
     OWN_TYPE_KEY,
     POINTS_KEY,
+    PREFERS_PYPY_KEY,
 )
-from contests.models import Assignment, VersionOrigin, options_of
+from contests.models import Assignment, VersionOrigin
 from contests.models.problems import HANDOUT, CheckedWarnings
+from contests.pools.routing import with_factors
 from contests.problems.hidden_output import is_marked
 from contests.problems.own_types import is_own_type
 from contests.problems.review import is_checked
@@ -125,26 +128,34 @@ def _configuration(view: View, documents: dict[str, Any], packages: Mapping[str,
     files = {
         key: {"package": [{"href": f"problems/{key}/{key}.zip", "filename": f"{key}.zip", "mime": "application/zip"}]} for key in packages
     }
-    marks = {problem.id: _own_members(problem.task) for problem in view.setup.problems}
-    factors = without_nulls(assize_time_factors=options_of(view.contest).time_factors or None)
+    marks = {problem.id: _members_of_problem(problem.task) for problem in view.setup.problems}
     return {
         "api": API_INFORMATION,
-        "contest": documents["contest"] | factors | ({} if scoring in SCORINGS.values() else {SCORING_KEY: scoring}),
+        "contest": documents["contest"] | own_members(view.contest) | ({} if scoring in SCORINGS.values() else {SCORING_KEY: scoring}),
         "problems": [problem | files.get(problem["id"], {}) | marks.get(problem["id"], {}) for problem in documents["problems"]],
         "teams": [team | more.get(team["id"], {}) for team in documents["teams"]],
         "accounts": [{"id": key, "username": login, "type": "team", "team_id": key} for key, login in logins.items()],
     }
 
 
-def _own_members(assignment: Assignment) -> Document:
+def _members_of_problem(assignment: Assignment) -> Document:
     """Return what the format has no word for."""
-    members: Document = {HIDES_OUTPUT_KEY: True} if is_marked(assignment.id) else {}
+    lane = assignment.lane
+    members: Document = {
+        SETTINGS_KEY: settings_of(assignment),
+        POINTS_KEY: assignment.points,
+        # The contest has the factors.
+        CONFIG_KEY: with_factors(lane.config, {}),
+    }
+    if is_marked(assignment.id):
+        members[HIDES_OUTPUT_KEY] = True
+    if assignment.prefers_pypy:
+        members[PREFERS_PYPY_KEY] = True
     if not assignment.problem.shows_messages:
         members[HIDES_MESSAGES_KEY] = True
     members |= _doubts_and_answers(assignment)
-    lane = assignment.lane
     if is_own_type(lane.problem_type):
-        members |= {OWN_TYPE_KEY: lane.problem_type, CONFIG_KEY: lane.config, POINTS_KEY: assignment.points}
+        members[OWN_TYPE_KEY] = lane.problem_type
         if changed := _changed_settings(assignment.problem):
             members[LEFT_BEHIND_KEY] = "; ".join(changed)
     return members

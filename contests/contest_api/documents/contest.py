@@ -136,6 +136,7 @@ def _problem(view: View, problem: ProblemEntry) -> Document:
         view.file(f"problems/{problem.id}/attachments/{quote(file.name)}", file.name.replace("/", "_"), "application/octet-stream")
         for file in problem.statement.attachments
     ]
+    code_bytes = min(filter(None, (settings.LIMITS.submission_bytes, problem.statement.code_bytes)))
     if limits.wants_answers:
         # No program runs, but the standard requires both limits.
         limits = replace(limits, time_ms=0, memory_bytes=0)
@@ -148,7 +149,7 @@ def _problem(view: View, problem: ProblemEntry) -> Document:
         color=color_name(rgb),
         time_limit=limits.time_ms and limits.time_ms / 1000,
         memory_limit=limits.memory_bytes and limits.memory_bytes >> 20,
-        code_limit=settings.LIMITS.submission_bytes >> 10,
+        code_limit=code_bytes >> 10,
         test_data_count=problem.tests,
         max_score=max_score_of(view.shown_worth[task.lane_id], view.setup.rules.scoring),
         statement=[view.file(f"problems/{problem.id}/{name}", name, "application/pdf") for name in problem.pdfs] or None,

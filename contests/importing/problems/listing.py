@@ -3,7 +3,7 @@
 import json
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree
@@ -11,7 +11,8 @@ from xml.etree import ElementTree
 from django.conf import settings
 
 from contests.errors import PackageRefused
-from contests.models import HEX
+from contests.importing.own_settings import SETTINGS_KEY, read_settings
+from contests.models import HEX, Assignment
 from judging.text import storable
 from runners.agent.errors import Invalid
 from runners.agent.rules.findings import Finding
@@ -23,6 +24,7 @@ LETTER = re.compile(r"[a-zA-Z0-9][-a-zA-Z0-9_]{0,7}")
 MAX_BYTES = 2 * MB
 HIDES_OUTPUT_KEY = "assize_hides_output"
 HIDES_MESSAGES_KEY = "assize_hides_messages"
+PREFERS_PYPY_KEY = "assize_prefers_pypy"
 OWN_TYPE_KEY, CONFIG_KEY, POINTS_KEY = "assize_problem_type", "assize_config", "assize_points"
 DOUBTS_KEY, ANSWERS_KEY = "assize_doubts", "assize_answers"
 DIGEST = re.compile(r"[0-9a-f]{64}")
@@ -56,10 +58,13 @@ class Entry:
     has_no_tests: bool = False
     """Release 0.7.0 exported an own type so, without naming it."""
     hides_messages: bool = False
+    prefers_pypy: bool = False
     doubts: tuple[str, ...] = ()
     """The open warnings of the problem's first import. Its converted package no longer shows them."""
     answers: tuple[str, ...] = ()
     """The digests of the warnings that the jury has answered."""
+    settings: Mapping[str, Any] = field(default_factory=dict, hash=False)
+    """Columns of its `Assignment`."""
 
 
 def entries_in(folder: Path) -> list[Entry]:
@@ -109,17 +114,22 @@ def _entry(file: str, row: Mapping[str, Any]) -> Entry:
         return next(filter(_is_set, values(*keys)), "")
 
     ours = {"code_limit": str(settings.LIMITS.submission_bytes >> 10)}
+    if SETTINGS_KEY in row:
+        # Our export takes this limit from the problem's own package.
+        ours["code_limit"] = row.get("code_limit", "")
     return Entry(
         file=file,
         names=tuple(values("short_name", "short-name", "id", "externalid", "label", "letter")),
         external_id=next(iter(values("id", "externalid", "short_name", "short-name")), ""),
         max_score="".join(values(POINTS_KEY)) or amount("max_score"),
+        settings=read_settings(Assignment, row.get(SETTINGS_KEY)),
         own_type="".join(values(OWN_TYPE_KEY)),
         config="".join(values(CONFIG_KEY)),
         left_behind="".join(values(LEFT_BEHIND_KEY)),
         has_no_tests=row.get("test_data_count") == "0" and "time_limit" not in row,
         hides_output=str(row.get(HIDES_OUTPUT_KEY)).casefold() == "true",
         hides_messages=str(row.get(HIDES_MESSAGES_KEY)).casefold() == "true",
+        prefers_pypy=str(row.get(PREFERS_PYPY_KEY)).casefold() == "true",
         doubts=tuple(map(_doubt, _list_of(row.get(DOUBTS_KEY)))),
         answers=tuple(filter(DIGEST.fullmatch, map(str, _list_of(row.get(ANSWERS_KEY))))),
         letter=next(filter(LETTER.fullmatch, values("label", "letter")), ""),

@@ -126,7 +126,7 @@ def _limits(package: Any) -> Statement:
     statement = _with_programs(_with_scoring(statement, package), package)
     if isinstance(limits := getattr(package, "limits", None), PackageLimits):
         statement = replace(statement, time_factor=max(limits.multiplier, 1.0), time_step=limits.resolution_s)
-        statement = replace(statement, own_factors=package.declared.limit_factors.own_times)
+        statement = replace(statement, own_factors=package.declared.limit_factors.own_times, code_bytes=limits.code_bytes)
     else:
         statement = replace(statement, override_limits=package.config.allowance.override_limits)
     with suppress(Invalid):

@@ -61,6 +61,8 @@ class Statement:
     override_limits: dict[str, dict[str, int]] = field(default_factory=dict)
     own_factors: dict[str, float] = field(default_factory=dict)
     """The package's own limits by language, and its factors for time by family."""
+    code_bytes: int = 0
+    """The package's own limit for a source; 0 if it has none."""
     needs_limit: bool = False
     time_factor: float = 2.0
     time_step: float = 1.0

@@ -12,9 +12,7 @@ from django.test import TransactionTestCase
 from django.utils import timezone
 from PIL import Image
 
-from contests.importing.contest_rules import read_rules
 from contests.models import Activity, Assignment, Participant, StatementPdf, TeamProfile
-from contests.pools.routing import set_time_factors
 from judging.files.facts import fill_missing_facts
 from tests.factories import ActivityFactory, StaffFactory, UserFactory, logged_in, stored_file
 from tests.support.dropping import archive, problem, under
@@ -38,16 +36,6 @@ def imported(files):
     assert "not used" not in words(preview).replace("scoreboard_thaw_time is not used", "")
     client.post(address, {"kept": attributes(preview, "[name=kept]", "value")[0], "past_start": "on"})
     return client
-
-
-def test_an_import_says_that_it_does_not_use_the_time_factors(cup, jury):
-    set_time_factors(cup.activity.id, {"python": 3})
-    document, notes = json.loads(exported(jury)["contest.json"]), []
-
-    read_rules(document, notes)
-
-    assert document["assize_time_factors"] == {"python": 3}
-    assert "assize_time_factors" in notes[0]
 
 
 @pytest.mark.exhaustive
