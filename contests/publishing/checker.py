@@ -11,7 +11,7 @@ import contests
 
 NAME = "check.pyz"
 ROOT = Path(contests.__file__).parent.parent
-PACKAGES = ("contests", "judging")
+PACKAGES = ("contests", "judging", "runners")
 ENTRY = "contests.standings.__main__"
 START = f"""import sys
 

@@ -10,6 +10,7 @@ from django.urls import reverse
 
 from contests.models import Clarification, Publication
 from contests.pools import routing
+from contests.problems.holds import review_hold
 from contests.submissions.submit import submit
 from judging import queue, rejudging
 from judging.models import Delivery, Job, Rejudging, Submission, Verification
@@ -74,6 +75,8 @@ class House:
         files = (SourceFile("source", f"{word}.py", self.source.id, self.source.sha256),)
         receipt = submit(self.participant, self.assignment, files=files, props=json.dumps({"language": word}), key=None)
         self.submission = Submission.objects.get(id=receipt.submission)
+        # Within a test's transaction, nothing follows the commit.
+        review_hold(self.lane.id)
         claimed = factories.claimed(box)
         queue.report(claimed.row.id, Report(verdict=f"{word} verdict", score=1.0), token=claimed.row.token, runner=box.id)
         self.job = Job.objects.get(id=receipt.job)

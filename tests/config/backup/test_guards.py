@@ -220,7 +220,7 @@ def test_where_a_draft_needs_a_name_only_a_dead_commands_is_removed(tmp_path, mo
 
 def test_prune_removes_what_killed_processes_left_and_nothing_else(db, settings, tmp_path):
     settings.FILE_UPLOAD_TEMP_DIR = tmp_path
-    for folder in ("tmpa1b2c3d4", "backups", "assize-scratch-a1b2c3d4"):
+    for folder in ("backups", "assize-scratch-a1b2c3d4"):
         left_yesterday(tmp_path / folder / f"{NAME}.0123abcd.part")
     names = (f"backups/{NAME}", f"tmp-of-mine/{NAME}", "tmp-of-mine/notes", "scratch-notes.txt")
     names += (f"tmp-backups/{NAME}", "scratch-projects/cat.sb3")

@@ -82,7 +82,7 @@ ACTS = {
         "count_again": "AC",
         "withdraw": "A",
     },
-    "judging.Rejudging": {"begin_again": "ACJ", "apply": "ACJ", "undo": "ACJ", "cancel": "ACJ"},
+    "judging.Rejudging": {"apply": "ACJ", "undo": "ACJ", "cancel": "ACJ"},
     "contests.Clarification": {"announce": "ACJ", "answer": "ACJ", "change_category": "ACJ"},
     "judging.Lane": {"pause": "AC", "resume": "AC"},
     "judging.Problem": {"publish": "AC", "image_key": "AC", "remove": "AC"},
@@ -153,6 +153,7 @@ ACTS = {
         "show_output": "AC",
         "set_limit": "AC",
         "fit_points": "AC",
+        "answer_doubts": "AC",
         "try_solution": "ACJ",
         "upload_pdf": "AC",
         "remove": "AC",
@@ -195,7 +196,6 @@ ON_MANY = {
 NO_QUESTION = {
     "judging.Job": {"give_back", "pause_and_return", "judge_given_up"},
     "judging.Lane": {"resume"},
-    "judging.Rejudging": {"begin_again"},
     "judging.Problem": {"image_key"},
     "judging.Installation": {"reopen", "external_on", "external_off", "sweep_now", "test_alerts"},
     "runners.Runner": {
@@ -212,7 +212,7 @@ NO_QUESTION = {
     },
     "runners.Pool": {"choose_fallback", "give_back", "resume"},
     "contests.Activity": {"retag", "give_back", "make_public", "open_practice"},
-    "contests.Assignment": {"set_limit", "hide_output"},
+    "contests.Assignment": {"set_limit", "hide_output", "answer_doubts"},
     "contests.Round": {"retag", "remove"},
     "contests.Webhook": {"resume", "send_again", "give_up", "new_secret", "remove"},
     "contests.WebhookMessage": {"send_again", "give_up"},

@@ -15,6 +15,7 @@ from contests.problems import trials
 from contests.schedule import prepare
 from contests.submissions.erase import erase_participant, reset_rehearsal
 from contests.submissions.rulings import set_verdict
+from contests.submissions.rejudge_outdated import rejudge_outdated
 from judging import queue, rejudging
 from judging.models import KeptAnswer, LedgerRecord, Rejudging, Submission, Verification
 from judging.queue import Report
@@ -175,15 +176,14 @@ def test_a_second_correction_outdates_what_a_rejudging_skipped_and_what_came_lat
         patch(script, "/problems/A", timeLimitSeconds=7)
     assert script.get(f"{ADDRESS}/rejudgings/{first}").json()["outdated"] == 2
 
-    logged_in(script.token.user).post(f"/admin/judging/rejudging/{first}/begin-again/", {"reason": "Again"})
-    second = Rejudging.objects.exclude(id=first).get().id
-    assert script.get(f"{ADDRESS}/rejudgings/{second}").json()["outdated"] == 0
+    rejudge_outdated()
+    assert script.get(f"{ADDRESS}/rejudgings/{first}").json()["outdated"] == 0
     work_off()
     queue.report(running.id, Report(verdict="Accepted"), token=running.token, runner=script.box.id)
     judge(script, "Accepted")
     judge(script, "Accepted")
     assert outdated(script) == [True, True]
-    assert post(script, f"{COURSE}/rejudgings/{second}/apply").status_code == 200
+    assert post(script, f"{COURSE}/rejudgings/{first}/apply").status_code == 200
     assert outdated(script) == [False, False]
 
 

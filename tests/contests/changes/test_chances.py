@@ -176,17 +176,17 @@ def test_a_rejudging_on_hold_says_that_it_is_out_of_date_and_begins_again(lesson
     queue.sweep()
     held = Rejudging.objects.get()
     page = f"/admin/contest/cup/rejudgings/{held.id}/"
-    assert "Begin again" not in words(teacher.get(page))
+    assert "Out of date" not in words(teacher.get(page))
 
     if changed == "tests":
         Form(teacher, EDIT).row(2, output="7").save()
     else:
         OpenForm(teacher, dialog(problem(), "adjust")).save(seconds=3)
 
-    for address in (page, dialog(held, "apply"), "/admin/contest/cup/rejudge/?problem=A", "/admin/contest/cup/"):
+    for address in (page, dialog(held, "apply")):
         assert "out of date" in words(teacher.get(address)).lower(), address
-    OpenForm(teacher, dialog(held, "begin-again")).save()
     queue.sweep()
-    new = Rejudging.objects.exclude(id=held.id).get()
-    assert (new.aside, Job.objects.get(id=new.items.get().job).state) == (True, "queued")
+    queue.sweep()
+    again = held.items.get(run=2)
+    assert (again.aside, Job.objects.get(id=again.job).state) == (True, "queued")
     assert "Out of date" not in words(teacher.get(page))

@@ -29,9 +29,9 @@ LEFT_OUT = {
     """,
     "It is about results that exist, and a submission that comes in meanwhile is the same before and after": """
         contests_activity_publish contests_participant_disqualify contests_participant_reinstate contests_publication_withdraw
-        judging_rejudging_apply judging_rejudging_begin_again judging_rejudging_cancel judging_rejudging_undo
+        judging_rejudging_apply judging_rejudging_cancel judging_rejudging_undo
         judging_submission_download_many judging_submission_restore_verdict judging_submission_set_verdict jury_compare_programs
-        jury_grade jury_grade_back jury_shadow contests_assignment_fit_points
+        jury_grade jury_grade_back jury_shadow contests_assignment_fit_points contests_assignment_answer_doubts
     """,
     "It changes a setting without asking what was sent, so a submission under way counts as the earlier one": """
         contests_activity_make_public contests_assignment_adjust contests_assignment_hide_output contests_assignment_set_limit
