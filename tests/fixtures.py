@@ -10,6 +10,7 @@ from tests.support.chromium import chromium
 from tests.support.classroom import classroom
 from tests.support.contests import contest
 from tests.support.firefox import firefox
+from tests.support.holds import holds_within_a_test_s_transaction
 from tests.support.ledger import unconstrained
 from tests.support.operators import admin, held, houses, judged, staff
 from tests.support.other_user import anybody, readable

@@ -13,6 +13,7 @@ from django.db.models.lookups import GreaterThanOrEqual, In, LessThan
 
 from contests.models import ContestSubmission
 from contests.problems.earlier_code import results_of_other_code
+from contests.problems.own_types import is_own_type
 from contests.problems.statements import Statement, statement_of
 from contests.problems.time_factors import factors_in_effect
 from contests.standings.points import SCALED
@@ -123,7 +124,7 @@ def judge_alike(one: str, other: str, version: ProblemVersion) -> bool:
 def needs_time_limit(version: ProblemVersion) -> bool:
     """Return True if nothing is judged by a version until its contest gives it a time limit."""
     facts = facts_of(version)
-    return bool(facts and facts.needs_time_limit)
+    return facts.needs_time_limit if facts else not is_own_type(version.problem.problem_type)
 
 
 def _limits_in(language: Language, limits: dict[str, object]) -> dict[str, object]:

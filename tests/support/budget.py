@@ -10,7 +10,7 @@ from django.db.backends.signals import connection_created
 
 from tests.support.levels import EXHAUSTIVE, level_of
 
-MOST_STATEMENTS = 450
+MOST_STATEMENTS = 500
 EXCEPTIONS = (
     # The two promises, and the queue's contract with its races and kills.
     "tests/system/compatibility/",

@@ -26,6 +26,7 @@ class Teacher:
     def __init__(self, cup):
         self.cup = as_class(cup)
         self.browser = cup.browser(Role.JURY)
+        self.set_limit(6)
 
     @property
     def problem(self):

@@ -20,12 +20,14 @@ from contests.admin.shared.export_notes import unsettled_notes
 from contests.matters import Matter
 from contests.models import Activity
 from contests.models.options import is_class
+from contests.problems.earlier_code import unequal_code_warnings
 from contests.publishing import Override, Readiness
 from contests.publishing.admin.cut_offs import cut_offs
 from contests.publishing.medals import proposed_medals
 from contests.registry import BEFORE_PUBLISHING
 from contests.site.wording import worded
 from contests.situations.settled import settlement_of
+from judging.models import Lane
 from judging.text import many
 
 LATER = {"required": "Tick this, or publish later."}
@@ -110,6 +112,7 @@ class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
         if ready.unsettled:
             settlement = settlement_of(self.obj, now=database_now())
             yield from (f"Not settled: {line}" for line in unsettled_notes(settlement, settlement.board.balloons))
+        yield from unequal_code_warnings(Lane.objects.filter(assignment__round__activity=self.obj))
         for question in self.unfitting:
             if self.request.user.has_perm(question.permission):
                 yield html.ask(question.button, question.address, "link")

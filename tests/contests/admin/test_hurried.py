@@ -217,7 +217,7 @@ def test_an_open_quote_swallows_no_line_that_follows(client, activity):
 @first_in_gate(
     ("raw", "fault"),
     [
-        (b"a\x00da,Ada", "a control character"),
+        (b"ad\x00a,Ada", "a control character"),
         ("a\x00da,Ada".encode("utf-16"), "a control character"),
         ("ada,A\u202eda".encode(), "a control character"),
         (b'ada,"' + b"x" * 200_000 + b'"', "a quote that does not end"),

@@ -6,9 +6,11 @@ from contextlib import ExitStack, closing
 import pytest
 
 from config.shared.database import database_now
+from contests import publishing
 from contests.models import Assignment
 from contests.situations.terms import UsedTries, read_tries
 from contests.submissions.outdated_rejudgings import count_outdated
+from contests.submissions.rejudge_outdated import note_other_code
 from judging import queue
 from judging.channel.messages import document
 from judging.errors import SubmissionLimit
@@ -31,6 +33,7 @@ OVERVIEW = "/admin/contest/cup/"
 REJUDGE = f"{OVERVIEW}rejudge/?problem=A"
 OLD, NEW = "a" * 64, "b" * 64
 DIFFER = "The runners for rides@1 have different versions of the judge's code."
+ONE_IS_UNSETTLED = "Not settled: 1 result of A: the verdicts are from replaced tests"
 ONE_IS_OUTDATED = "The judge, tests or limits of A have changed. Still with an earlier verdict: 1 submission."
 JUDGE = """
 import scorer
@@ -80,31 +83,29 @@ def test_a_correction_on_one_of_two_runners_is_named_until_it_is_mended(cup, cli
 
     assert alerts() == [True]
     assert DIFFER in words(client.get(REJUDGE))
+    assert ONE_IS_OUTDATED in words(client.get(OVERVIEW))
+    assert ONE_IS_UNSETTLED in publishing_dialog(cup, client)
     for page in (words(client.get(OVERVIEW)), publishing_dialog(cup, client)):
-        assert ONE_IS_OUTDATED in page
         assert DIFFER in page
 
     Runner.objects.update(last_seen_at=None)
-    assert ONE_IS_OUTDATED in publishing_dialog(cup, client)
+    assert ONE_IS_UNSETTLED in publishing_dialog(cup, client)
     queue.rejudge(first.id, by=OPERATOR, reason="corrected")
     judge(corrected, NEW)
-    assert "have changed" not in publishing_dialog(cup, client)
+    assert "Not settled" not in publishing_dialog(cup, client)
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize(("declared", "reported"), [([NEW], OLD), ([OLD, NEW], None)])
-def test_publishing_asks(cup, client, declared, reported):
-    boxes = [runner(digest) for digest in declared]
+def test_a_verdict_of_earlier_code_is_rejudged_by_itself_and_not_published_as_final(cup, client):
+    box = runner(NEW)
     cup.sent(cup.ravens)
-    judge(boxes[0], reported)
-    address = f"/admin/contests/activity/{cup.activity.id}/publish/"
-    answers = {"reason": "Over.", "despite_open": "on"}
+    judge(box, OLD)
 
-    asked = client.post(address, filled(client.get(address)) | answers)
-    assert not cup.activity.publications.exists()
+    note_other_code()
+    queue.sweep()
 
-    client.post(address, filled(asked) | answers | {"anyway": "on"})
-    assert cup.activity.publications.exists()
+    assert Rejudging.objects.get().items.count() == 1
+    assert publishing.readiness(cup.activity).unsettled == 1
 
 
 def test_a_rejudging_by_earlier_code_is_out_of_date(cup, client):
@@ -175,6 +176,6 @@ def test_real_runners_tell_of_a_corrected_neighbour(cup, client, tmp_path):
             assert own.outcome(cup.sent(cup.ravens).jobs.get().id) == verdict
             queue.resume_runner(other.row.id)
 
-        assert ONE_IS_OUTDATED in publishing_dialog(cup, client)
+        assert ONE_IS_UNSETTLED in publishing_dialog(cup, client)
         assert DIFFER in publishing_dialog(cup, client)
         assert Result.objects.filter(runner_version__contains="+judge.").count() == 2

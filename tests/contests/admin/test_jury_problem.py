@@ -55,7 +55,7 @@ def test_a_package_is_replaced_while_the_contest_runs(cup, jury):
 
     replace(jury, package("B"))
 
-    assert told(jury) == ["Problem A has a new package. Rejudge it if earlier verdicts may be wrong."]
+    assert told(jury) == ["Problem A has a new package."]
     assert "Version 2 in use" in words(jury.get(PAGE))
 
 

@@ -3,6 +3,7 @@
 import pytest
 
 from contests.models import Assignment
+from contests.problems import trials
 from judging import queue
 from tests import factories
 from tests.support.dropping import drop, problem
@@ -28,8 +29,10 @@ PROGRAMS = {
 
 
 @pytest.fixture(autouse=True)
-def _running(cup):
+def _running(cup, monkeypatch):
     cup.at("running")
+    # As if an earlier release had added the problems, without a trial.
+    monkeypatch.setattr(trials, "prove", lambda *_, **__: None)
 
 
 def last_row(client):

@@ -14,8 +14,8 @@ from contests.pools.routing import assign, configure
 from contests.problems import trials
 from contests.schedule import prepare
 from contests.submissions.erase import erase_participant, reset_rehearsal
-from contests.submissions.rulings import set_verdict
 from contests.submissions.rejudge_outdated import rejudge_outdated
+from contests.submissions.rulings import set_verdict
 from judging import queue, rejudging
 from judging.models import KeptAnswer, LedgerRecord, Rejudging, Submission, Verification
 from judging.queue import Report

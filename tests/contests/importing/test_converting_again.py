@@ -60,7 +60,7 @@ def dialog_of(assignment):
 
 
 @pytest.mark.exhaustive
-def test_the_original_becomes_a_new_version_and_the_rejudging_is_offered(contest, director):
+def test_the_original_becomes_a_new_version(contest, director):
     assignment = converted_by_a_release(contest, PRETEST)
     Problem.objects.update(title="Renamed")
     sent = logged_in(contest.participants.get().user).post(f"{API}/activities/cup/problems/A/submissions", **program())
@@ -77,8 +77,7 @@ def test_the_original_becomes_a_new_version_and_the_rejudging_is_offered(contest
     version = present_version(assignment)
     assert (version.number, version.facts.max_score, version.facts.time_limit_ms, version.problem.title) == (2, 100, 3000, "Renamed")
     assert (version.origin.revision, version.origin.original.name) == (3, "sum.zip")
-    assert "Earlier verdicts of A stay until it is rejudged." in words(after)
-    assert f"{OVERVIEW}rejudge/?problem={assignment.lane_id}" in attributes(after, "a[hx-get]", "hx-get")
+    assert "was converted again" in words(after)
     assert WRONG not in words(director.get(OVERVIEW))
     assert "does not need another conversion" in words(director.post(dialog_of(assignment)))
     assert present_version(assignment) == version

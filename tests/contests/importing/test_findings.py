@@ -144,7 +144,7 @@ def test_another_limit_in_the_contests_list_is_a_new_warning(tmp_path):
 
 @pytest.mark.exhaustive
 def test_the_sentences_and_digests_of_an_earlier_release_still_work(client, contest):
-    drop(client, contest, sum=SUM | LABELLED | {"2.out": "0.333333\n", "what.bin": "?"})
+    drop(client, contest, sum=SUM | LABELLED | {"2.out": "0.333333\n", "lib/judge.py": ""})
     before = rows_of(contest)[0].urgent_notes
     VersionOrigin.objects.update(findings={})
     import_module("contests.migrations.0060_convert_stored_texts").record_warnings(apps, None)
@@ -190,25 +190,20 @@ def test_a_problem_that_nobody_can_solve_is_not_ready(client, contest, more, war
 def test_a_problem_that_nobody_can_solve_is_named_until_it_is_mended(client, contest):
     named, start = "No program can pass these tests", reverse("admin:contests_activity_start_now", args=[contest.id])
     drop(client, contest, oak=OAK | {"data/secret/1.ans": "5\n"})
-    [row] = rows_of(contest)
-    review.mark_checked(row.task, row.grave_findings)
 
-    page = client.get(LIST)
-    assert named in words(page)
-    assert elements(page, ".az-warnings button") == []
-    assert f"Problem A is not ready: {named}" in words(client.get(start))
+    assert named in words(client.get(LIST))
+    assert f"Problem A is not ready: waits for your answer. {named}" in words(client.get(start))
     Activity.objects.update(opens_at=timezone.now() - timedelta(minutes=1))
-    assert f"Nobody can solve A. {named}" in words(client.get(reverse("jury_overview", args=["cup"])))
+    assert f"Problem A is doubtful. {named}" in words(client.get(reverse("jury_overview", args=["cup"])))
 
     Activity.objects.update(opens_at=contest.opens_at)
     drop(client, contest, oak=OAK)
     assert named not in words(client.get(start))
 
 
-def test_an_accepted_program_lets_that_warning_be_checked(client, contest):
+def test_an_accepted_program_disproves_that_warning(client, contest):
     drop(client, contest, oak=OAK | {"data/secret/1.ans": "5\n"})
     [row] = rows_of(contest)
-    review.mark_checked(row.task, row.grave_findings)
     factories.submission(factories.Work(row.task.problem, row.version, row.task.lane))
 
     verbs.report(verbs.claimed(factories.box(problem_types=["icpc@1"]).id))

@@ -143,4 +143,6 @@ def test_a_course_with_more_rows_than_a_form_can_send_is_answered(visit, log_in)
     page.get_by_role("button", name="Import the ticked problems").click()
     finish_import(page)
 
-    assert "Each submission is tested with your own: scan1099.dat and test_taxi.py." in present_version(Assignment.objects.get()).origin.notes
+    assert (
+        "Each submission is tested with your own: scan1099.dat and test_taxi.py." in present_version(Assignment.objects.get()).origin.notes
+    )

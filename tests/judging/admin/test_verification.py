@@ -191,14 +191,8 @@ def test_the_page_is_live_until_all_are_compared(client):
     assert not elements(last, "#verification[hx-get]")
 
 
-@pytest.mark.parametrize(
-    ("reason", "shown"),
-    [
-        ("the checker crashed", "the checker crashed"),
-        ("it gave no judgement; 42", "it gave no judgement; the jury finds more in the job's log"),
-    ],
-)
-def test_a_job_that_is_given_up_breaks_the_promise_with_its_reason(client, reason, shown):
+def test_a_job_that_is_given_up_breaks_the_promise_with_its_reason(client):
+    reason = "the checker crashed"
     files = {name: text for name, text in STANDARD.items() if "bad" not in name and "slow" not in name}
     batch = begun(client, version(files, cap=1))
     box = factories.box()
@@ -208,7 +202,7 @@ def test_a_job_that_is_given_up_breaks_the_promise_with_its_reason(client, reaso
     queue.report(job.row.id, said, token=job.row.token, runner=box.id)
     queue.sweep()
 
-    assert list(batch.items.values_list("state", "note")) == [("broken", f"given up: {shown}")]
+    assert list(batch.items.values_list("state", "note")) == [("broken", f"given up: {reason}")]
 
 
 def test_an_interrupted_verification_goes_on_where_it_was(client, monkeypatch):

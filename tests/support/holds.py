@@ -1,0 +1,21 @@
+"""Let tests that run inside one transaction judge the submissions to a new problem."""
+
+import pytest
+from django.db import connection
+
+from contests.problems.holds import review_hold
+from judging.models import Submission
+from judging.queue.submit import submit_described
+
+
+@pytest.fixture(autouse=True)
+def holds_within_a_test_s_transaction(monkeypatch):
+    """A new problem's hold is looked at when its first submission commits. Within a test's own transaction nothing commits."""
+
+    def submit_and_review(*arguments, **named):
+        receipt = submit_described(*arguments, **named)
+        if connection.in_atomic_block:
+            review_hold(Submission.objects.get(id=receipt.submission).lane_id)
+        return receipt
+
+    monkeypatch.setattr("contests.submissions.submit.submit_described", submit_and_review)
