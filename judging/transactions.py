@@ -5,11 +5,10 @@ from contextlib import contextmanager
 from typing import Any
 
 import structlog
-from django.conf import settings
 from django.db import IntegrityError, InterfaceError, OperationalError, connection, transaction
 from django.db.models import Model, ProtectedError, QuerySet
 
-from config.db_backend.call import Unanswered, limited
+from config.db_backend.call import Unanswered, afresh
 from config.db_backend.sqlstate import BUSY, DISK_FULL, DUPLICATE, cause_of, sqlstate_of
 from config.shared.atomic import IS_JOINT, atomic, joint
 from config.shared.errors import NotStored
@@ -94,7 +93,7 @@ def side_write() -> Iterator[None]:
 
     It has its own time to wait for the database, so that its failure leaves the request's time for the rest.
     """
-    with limited(settings.DATABASE_CALL_SECONDS), one_read(), transaction.atomic():
+    with afresh(), one_read(), transaction.atomic():
         yield
 
 

@@ -50,8 +50,12 @@ class OperatorsSite(UnfoldAdminSite):
         return allowed and (not settings.OPERATOR_2FA or bool(user.is_verified()))
 
     def admin_view(self, view: Callable[..., Any], cacheable: bool = False) -> Any:  # noqa: FBT001, FBT002 - Django's signature
-        """Give typed text back to an operator whose login has ended. Django would lead to the login page, and drop it."""
-        guarded = super().admin_view(view, cacheable)
+        """Give typed text back to an operator whose login has ended. Django would lead to the login page, and drop it.
+
+        A form that is sent twice is saved once.
+        """
+        saving_once = import_module("judging.admin.sent_once").saving_once
+        guarded = super().admin_view(saving_once(view), cacheable)
 
         @wraps(guarded)
         def keeping_texts(request: HttpRequest, *args: Any, **kwargs: Any) -> Any:

@@ -84,6 +84,13 @@ def limited(seconds: float) -> Iterator[None]:
 
 
 @contextmanager
+def afresh() -> Iterator[None]:
+    """Give the block as much time as a whole call, however much this call has used."""
+    with limited(settings.DATABASE_CALL_SECONDS):
+        yield
+
+
+@contextmanager
 def unlimited() -> Iterator[None]:
     """Let the block wait as long as its questions take, as an audit must."""
     with limited(math.inf):

@@ -43,6 +43,16 @@ def before_commit(step: Step) -> None:
         steps.append(step)
 
 
+def after_commit(step: Step) -> None:
+    """Run a step once the transaction has committed. Its failure is logged, and does not fail what is saved by then."""
+
+    # Django logs a failure under the function's name, and a `partial` has none.
+    def run_step() -> None:
+        step()
+
+    transaction.on_commit(run_step, robust=True)
+
+
 @contextmanager
 def joint() -> Iterator[None]:
     """Let the verbs in this block be a part of the transaction under way."""

@@ -107,11 +107,11 @@ def renew(team: Participant) -> str:
     return code
 
 
-def renew_awaited(contest: Activity) -> dict[UUID, str]:
-    """Replace the codes that have not been entered yet, and return the new ones by team. No account loses a place."""
+def renew_awaited(contest: Activity, teams: list[UUID]) -> dict[UUID, str]:
+    """Replace these teams' codes that have not been entered yet, and return the new ones by team. No account loses a place."""
     with one_transaction():
         Activity.objects.select_for_update(no_key=True).get(id=contest.id)
-        profiles = list(TeamProfile.objects.filter(team__activity=contest, code_state=CodeState.AWAITED))
+        profiles = list(TeamProfile.objects.filter(team__in=teams, code_state=CodeState.AWAITED))
         codes = {profile.team_id: new_code() for profile in profiles}
         for profile in profiles:
             profile.code_digest = digest_of_code(codes[profile.team_id])

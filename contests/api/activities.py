@@ -30,7 +30,7 @@ from contests.schedule import prepare
 from contests.schedule.contest_changes import EndNow
 from contests.schedule.store import start_window
 from contests.submissions.submit import participant_of
-from judging.api.base import account, actor
+from judging.api.base import account, actor, note_commit
 from judging.api.documents import TagsSerializer
 from judging.api.permissions import IsOperatorOfSite
 from judging.api.strict import ActSerializer
@@ -145,6 +145,7 @@ class ActivityViewSet(ContestViewSet):
     def start(self, request: Request, slug: str, number: int) -> Response:
         """Start my window in the round at this position; saying it again changes nothing."""
         start_window(participant_of(account(request).pk, slug), position=number)
+        note_commit(request)
         return self.retrieve(request, slug)
 
     @extend_schema(request=None, responses={200: EnrolmentDocument, 201: EnrolmentDocument})
@@ -191,6 +192,7 @@ def _document(request: Request, seen: visibility.Seen) -> Any:
 
 def _enrol(request: Request, slug: str) -> Response:
     participant, created = visibility.enrol(account(request), slug, everything=is_operator(request, VIEW), only=only_of(request))
+    note_commit(request)
     if created:
         note_login(request._request, account(request), contest=participant.activity)
     status = HTTPStatus.CREATED if created else HTTPStatus.OK

@@ -32,7 +32,7 @@ from contests.submissions.feedback import feedback_on
 from contests.submissions.simplified import SIMPLIFIED
 from contests.submissions.sources import store_sources
 from contests.visibility import PAGE, activity_of, is_open, one_of, page_before, queued_job, submissions_in
-from judging.api.base import PeopleViewSet, account, actor
+from judging.api.base import PeopleViewSet, account, actor, note_commit
 from judging.api.idempotency import KEY, key_of
 from judging.api.permissions import READ_REPORT
 from judging.errors import MalformedRequest, NotFound, StorageUnavailable
@@ -93,14 +93,20 @@ def _send(request: Request, team: Participant, problem: str, *, arrived: datetim
     props = form.validated_data["props"]
     submit.admit_language(team, assignment, props=props, key=key)
     stored = store_sources(form.validated_data["sources"], team=team.id)
-    return submit.submit(team, assignment, files=stored, props=props, key=key, at=arrived, by=actor(request))
+    receipt = submit.submit(team, assignment, files=stored, props=props, key=key, at=arrived, by=actor(request))
+    note_commit(request, location=_address(receipt, slug=team.activity.slug))
+    return receipt
+
+
+def _address(receipt: Receipt, *, slug: str) -> str:
+    return reverse("submission-detail", kwargs={"slug": slug, "submission": receipt.submission})
 
 
 def _answer(receipt: Receipt, document: Any, *, slug: str) -> Response:
     return Response(
         document,
         status=HTTPStatus.OK if receipt.existing else HTTPStatus.CREATED,
-        headers={"Location": reverse("submission-detail", kwargs={"slug": slug, "submission": receipt.submission})},
+        headers={"Location": _address(receipt, slug=slug)},
     )
 
 

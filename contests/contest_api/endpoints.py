@@ -27,9 +27,11 @@ from contests.models import ApiKey, KeyRole
 from contests.problems.statements.cache import ROOT, Download
 from contests.problems.statements.contents import extract_again
 from contests.scoreboard.board import rules_of
+from judging.api.base import note_commit
 from judging.errors import MalformedRequest, NotFound
 from judging.files import open_file
 from judging.models import ApiToken
+from judging.transactions import joint_transaction
 
 NDJSON = "application/x-ndjson"
 
@@ -58,6 +60,7 @@ class Contests(ContestApiView):
     def partial_update(self, request: Request, slug: str) -> HttpResponse:
         self.reader.require("contest_start")
         is_told = patch_contest(self.reader, slug, read_json(request, ContestPatch))
+        note_commit(request)
         return self.retrieve(request, slug) if is_told else Response(status=204)
 
     def access(self, request: Request, slug: str) -> HttpResponse:
@@ -96,7 +99,9 @@ class Collections(ContestApiView):
             self.reader.require("team_submit")
             return self.created(kind, post_submission(self.view, self.reader, request))
         self.reader.require("post_clar")
-        return self.created(kind, post_clarification(self.view, self.reader, read_json(request, NewClarification)))
+        new, view = read_json(request, NewClarification), self.view
+        with joint_transaction():
+            return self.created(kind, post_clarification(view, self.reader, new))
 
 
 class Files(ContestApiView):

@@ -10,10 +10,10 @@ from datetime import datetime
 from functools import partial
 from uuid import UUID
 
-from django.db import transaction
 from django.db.models import Exists, OuterRef, QuerySet
 from django.urls import reverse_lazy
 
+from config.shared.atomic import after_commit
 from contests.matters import Trouble
 from contests.models import Activity, Assignment
 from contests.problems import trials
@@ -50,7 +50,7 @@ def review_hold(lane: UUID) -> None:
 def answer(assignment: Assignment, findings: Iterable[Finding]) -> None:
     """Store that these warnings need no correction, and let the submissions go that waited for it."""
     mark_checked(assignment, findings)
-    transaction.on_commit(partial(review_hold, assignment.lane_id))
+    after_commit(partial(review_hold, assignment.lane_id))
 
 
 def _with_waiting_teams() -> QuerySet[Assignment]:

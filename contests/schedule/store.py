@@ -9,9 +9,9 @@ from typing import Any
 from uuid import UUID
 
 from django.contrib.postgres.aggregates import ArrayAgg
-from django.db import transaction
 from django.db.models import F, Max, Q, QuerySet
 
+from config.shared.atomic import after_commit
 from config.shared.database import database_now
 from config.shared.signing import signed, signer
 from contests.access import withheld_parts
@@ -198,7 +198,7 @@ def count_late(contest: Activity, plan: Plan, *, by: str, reason: str, tell_newe
     def count_newer() -> None:
         newer = _plan_of_newer(contest, plan)
         if newer and (counted := count(newer.could_count)):
-            transaction.on_commit(partial(tell_newer, counted))
+            after_commit(partial(tell_newer, counted))
 
     if contest.grain == Grain.CONTESTANT:
         # A team's next submission must wait at its team's row. Otherwise it would hold its lane, and wait for its thread.

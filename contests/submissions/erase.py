@@ -14,7 +14,7 @@ from django.db.models import Q, QuerySet
 from config.shared.limit import Limit
 from contests.accounts.erasing import end_logins, why_account_stays
 from contests.errors import NotATrialRun
-from contests.models import Activity, Participant, TeamProfile
+from contests.models import Activity, Clarification, Participant, TeamProfile
 from contests.models.practice import is_practice_for
 from contests.registry import ERASING
 from contests.submissions import traces
@@ -85,6 +85,8 @@ def remove_team(team: Participant) -> None:
         lock_out_senders(team.id)
         if team.submissions.exists():
             raise StillUsed(f"{team.name} stays, because it has sent submissions.")
+        # The other teams go on reading an answer to all. It keeps its question, without which "Yes." says nothing.
+        Clarification.objects.filter(team=team, to_all=True).update(team=None)
         remove_unused(team)
 
 

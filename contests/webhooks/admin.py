@@ -7,6 +7,7 @@ from django import forms
 from django.contrib import admin
 from django.db.models import Count, QuerySet
 from django.http import HttpRequest
+from django.urls import reverse
 from unfold.contrib.filters.admin import ChoicesCheckboxFilter
 from unfold.enums import ActionVariant
 from unfold.widgets import (
@@ -27,6 +28,7 @@ from contests.webhooks import managing
 from contests.webhooks.addresses import validate_url
 from contests.webhooks.sending import body_of
 from contests.webhooks.upkeep import FAILING, UNDELIVERED, failure_of
+from judging.admin.sent_once import OneTransactionMixin
 from judging.text import many
 
 CHANGE = "contests.change_webhook"
@@ -39,7 +41,7 @@ TONES = {
 }
 
 
-class AddWebhookForm(NoteForm):
+class AddWebhookForm(OneTransactionMixin, NoteForm):
     """Ask for the receiver's address, and whose verdicts it gets."""
 
     url = forms.CharField(
@@ -124,7 +126,8 @@ class WebhookAdmin(ReadOnlyAdmin):
             scores=form.cleaned_data["scores"],
         )
         self.log_addition(request, webhook, f"Added. {form.cleaned_data['reason']}".strip())
-        return Secret(f"The webhook {webhook} is added. Its receiver checks signatures with this secret.", secret)
+        renewal = reverse("admin:contests_webhook_new_secret", args=[webhook.pk])
+        return Secret(f"The webhook {webhook} is added. Its receiver checks signatures with this secret.", secret, renewal=renewal)
 
     @dialog_action(
         description="Resume",

@@ -15,6 +15,7 @@ from config.shared.admin.bulk_views import changelist_url, get_listed, render_li
 from config.shared.admin.decorators import DialogTexts, dialog_action
 from config.shared.admin.forms import ReasonForm
 from config.shared.admin.options import BaseAdmin
+from config.shared.admin.receipts import note_saved
 from config.shared.signing import actor
 from judging import queue
 from judging.errors import JobStateWrong, NotFound
@@ -142,6 +143,7 @@ class PriorityActionsMixin(BaseAdmin):
         moved = posted and len(ids) > _number(request.POST.get("counted"))
         if posted and not moved and form.is_valid():
             words = move_all(ids, form.cleaned_data["priority"], by=actor(request), reason=form.cleaned_data["reason"])
+            note_saved(request)
             messages.success(request, words)
             return HttpResponseRedirect(changelist_url(self, request))
         text = f"{SOONER_OR_LATER} These are the oldest {MOST_MOVED:,}; the rest are not changed now." if more else SOONER_OR_LATER

@@ -7,8 +7,10 @@ from http import HTTPStatus
 from typing import Any
 from uuid import UUID
 
+from django.conf import settings
 from django.contrib.admin.models import CHANGE, LogEntry
 from django.contrib.auth.models import User
+from django.db import connection
 from django.db.models import Model, TextChoices
 from rest_framework.permissions import SAFE_METHODS, BasePermission, IsAuthenticated
 from rest_framework.request import Request
@@ -17,6 +19,7 @@ from rest_framework.routers import SimpleRouter
 from rest_framework.serializers import BaseSerializer
 from rest_framework.viewsets import GenericViewSet
 
+from config.db_backend import call
 from config.shared.contests import contests
 from config.shared.signing import signed
 from judging.api.authentication import RunnerBearer, SessionLogin, TokenLogin, standing
@@ -66,6 +69,8 @@ class ApiViewSet(GenericViewSet):
         return serializer.validated_data
 
     def finalize_response(self, request: Request, response: Any, *args: Any, **kwargs: Any) -> Any:
+        if response.status_code == HTTPStatus.SERVICE_UNAVAILABLE:
+            response = getattr(request, "committed", response)
         if isinstance(response, Response):
             response["Cache-Control"] = "no-store"
         return super().finalize_response(request, response, *args, **kwargs)
@@ -101,7 +106,7 @@ class PeopleViewSet(ApiViewSet):
     required_permission = ""
     """For `IsOperator`. An action can name its own."""
     creating_actions: Sequence[str] = ("create",)
-    """These honour `Idempotency-Key`. With one, the whole action is one transaction."""
+    """These honour `Idempotency-Key`. The whole action is one transaction."""
 
     def dispatch(self, request: Any, *args: Any, **kwargs: Any) -> Any:
         with ExitStack() as self.until_answered:
@@ -148,7 +153,8 @@ class PeopleViewSet(ApiViewSet):
         return [contest] if contest else None
 
     def note(self, row: Model, words: str, flag: int = CHANGE) -> None:
-        """Keep an act in the history of its row, as the pages do."""
+        """Keep an act in the history of its row, as the pages do. Call it once the act is done."""
+        note_commit(self.request)
         token = self.request.auth
         through = f"With the token {token}." if token else "Through the API."
         LogEntry.objects.log_actions(account(self.request).pk, [row], flag, f"{words.strip()} {through}")
@@ -169,6 +175,19 @@ def _require_terms(token: ApiToken, request: Request, *, slug: str | None) -> No
         raise TokenReadOnly
     if token.contest and slug is not None and not contests().is_slug_of(token.contest, slug):
         raise NotFound
+
+
+def note_commit(request: Request, *, location: str = "") -> None:
+    """Say that the call's change is saved, unless a transaction is still open.
+
+    The call gets new time to read its answer. If the database fails it all the same, it answers 204: a 503 would invite a repeat.
+    """
+    if connection.in_atomic_block:
+        return
+    if call.current().seconds is not None:
+        call.current().seconds = settings.DATABASE_CALL_SECONDS
+    headers = {"Location": location} if location else {}
+    request.committed = Response(status=HTTPStatus.NO_CONTENT, headers=headers)  # type: ignore[attr-defined]
 
 
 def path_id(text: str) -> UUID:

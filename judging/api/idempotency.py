@@ -63,11 +63,16 @@ def answer_once(
 ) -> Response:
     """Call `create`, unless this caller has had an answer for the request's key at this address.
 
-    The answer is stored in one transaction with what was made. A refusal stores nothing.
+    The answer is built in one transaction with what was made, so a failure cannot lose an id or a password.
+    With a key it is stored too. A refusal stores nothing.
     """
     key = key_of(request)
     if key is None:
-        return create()
+        check_rights()
+        # The body is read here, so that a slow sender holds no transaction open.
+        _ = request.data
+        with slow_transaction():
+            return create()
     secret = json.dumps([caller, request.path, key])
     digest = salted_hmac("idempotency digest", secret, algorithm="sha256").hexdigest()
     cipher_key = salted_hmac("idempotency cipher", secret, algorithm="sha256").digest()

@@ -13,7 +13,7 @@ from rest_framework.response import Response
 from config.shared.contests import contests
 from config.shared.limit import is_for_single_contests
 from judging import queue
-from judging.api.base import PeopleViewSet, actor
+from judging.api.base import PeopleViewSet, actor, note_commit
 from judging.api.documents import AttemptDocument, JobOpened, LevelSerializer, MaintenanceDocument, WithReasonSerializer
 from judging.api.permissions import IsOperator, IsOperatorOfSite
 from judging.api.strict import ConfirmMember
@@ -80,6 +80,7 @@ class AttemptViewSet(PeopleViewSet):
         asked = self.validated(request.data)
         change = partial(queue.cancel, job, by=actor(request), reason=asked["reason"])
         contests().change_for_program(request.user, attempt.get(), change, confirmed=asked.get("confirm", ""))
+        note_commit(request)
         return Response(AttemptDocument(attempt.get()).data)
 
 

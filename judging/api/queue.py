@@ -16,7 +16,7 @@ from rest_framework.response import Response
 from config.shared.contests import contests
 from config.shared.limit import is_for_single_contests
 from judging import queue
-from judging.api.base import PeopleViewSet, actor
+from judging.api.base import PeopleViewSet, actor, note_commit
 from judging.api.documents import AttemptDocument, Document
 from judging.api.fields import Instant, Opaque
 from judging.api.permissions import READ_REPORT, IsOperator, IsOperatorOfSite
@@ -137,6 +137,7 @@ class QueuedJobViewSet(Paged, ListModelMixin, PeopleViewSet):
             verb(job, by=actor(self.request), reason=said["reason"])
 
         contests().change_for_program(self.request.user, row, change, confirmed=said.get("confirm", ""))
+        note_commit(self.request)
         return self.retrieve(self.request, job)
 
 

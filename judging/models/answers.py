@@ -1,4 +1,4 @@
-"""The answers that the API keeps for requests with an Idempotency-Key. A dialog of times keeps an empty one when it is saved."""
+"""The answers that the API keeps for requests with an Idempotency-Key. The receipts of the operators' forms are kept here too."""
 
 from datetime import timedelta
 from uuid import UUID
@@ -12,7 +12,10 @@ KEPT_FOR = timedelta(days=1)
 
 
 class KeptAnswer(models.Model):
-    """An answer can have passwords, so it is encrypted with its key, which is kept nowhere."""
+    """An answer can have passwords, so it is encrypted with its key, which is kept nowhere.
+
+    A form's receipt has no secret, and is stored as it is: judging/admin/sent_once.py.
+    """
 
     digest = models.CharField(
         primary_key=True,

@@ -4,8 +4,9 @@ import logging
 from functools import partial
 from typing import ClassVar, Protocol
 
-from django.db import Error, connection, transaction
+from django.db import Error, connection
 
+from config.shared.atomic import after_commit
 from judging.notify.events import NOTIFY, Event, payloads
 
 logger = logging.getLogger(__name__)
@@ -37,7 +38,7 @@ def announce(*events: Event) -> None:
     logged, never raised.
     """
     if events:
-        transaction.on_commit(partial(_tell, events), robust=True)
+        after_commit(partial(_tell, events))
 
 
 def _tell(events: tuple[Event, ...]) -> None:

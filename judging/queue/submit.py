@@ -8,9 +8,10 @@ from functools import partial
 from typing import Any
 from uuid import UUID
 
-from django.db import IntegrityError, transaction
+from django.db import IntegrityError
 from django.db.models import QuerySet
 
+from config.shared.atomic import after_commit
 from config.shared.database import prepared_cursor
 from config.shared.hooks import StartupHook
 from config.shared.prepared import Parameter, prepared
@@ -69,7 +70,7 @@ def open_job(
         locked.move(row.id, RecordType.PRIORITISED, actor="system", priority=new.priority, reason=WAITED_FOR)
     if lane.hold == Hold.TRIAL and attempt == 1 and submission.author:
         for review in HOLD_REVIEWS:
-            transaction.on_commit(partial(review, lane.id))
+            after_commit(partial(review, lane.id))
 
 
 @prepared

@@ -5,6 +5,7 @@ from typing import Any
 
 from django import forms
 from django.http import HttpRequest
+from django.urls import reverse
 from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin.action_views import Secret
@@ -82,7 +83,8 @@ class FleetActionsMixin(BaseAdmin):
         name = form.cleaned_data["name"]
         fleet, token = queue.add_fleet(name, tags=form.cleaned_data["tags"], max_members=form.cleaned_data["max_members"])
         self.log_addition(request, Runner.objects.get(id=fleet), f"Added as a fleet. {form.cleaned_data['reason']}".strip())
-        return Secret(f"This is the token of the fleet {name}. {HOW_TO_JOIN}", token)
+        renewal = reverse("admin:runners_runner_fleet_token", args=[fleet])
+        return Secret(f"This is the token of the fleet {name}. {HOW_TO_JOIN}", token, renewal=renewal)
 
     @dialog_action(
         description="New token",

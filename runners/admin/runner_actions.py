@@ -3,6 +3,7 @@
 from uuid import UUID
 
 from django.http import HttpRequest
+from django.urls import reverse
 
 from config.shared.admin.action_views import Afterwards, Secret
 from config.shared.admin.decorators import dialog_action
@@ -53,4 +54,5 @@ class ChannelActionsMixin(BaseAdmin):
         name = form.cleaned_data["name"]
         runner, key = queue.add_channel_runner(name, problem_types=form.cleaned_data["problem_types"], tags=form.cleaned_data["tags"])
         self.log_addition(request, Runner.objects.get(id=runner), f"Added for the channel. {form.cleaned_data['reason']}".strip())
-        return Secret(f"{name} may judge over the channel now. {_address(request, runner)}", key)
+        renewal = reverse("admin:runners_runner_channel_key", args=[runner])
+        return Secret(f"{name} may judge over the channel now. {_address(request, runner)}", key, renewal=renewal)

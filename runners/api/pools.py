@@ -14,7 +14,7 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from config.shared.confirmation import require_confirmed
-from judging.api.base import PeopleViewSet
+from judging.api.base import PeopleViewSet, note_commit
 from judging.api.documents import Document
 from judging.api.fields import Instant
 from judging.api.permissions import IsOperatorOfSite
@@ -118,6 +118,7 @@ class PoolViewSet(Paged, ListModelMixin, PeopleViewSet):
             require_confirmed(warnings, validated_data.get("confirm"))
             self.note(row, fallback_named(row.name, fallback))
             row = self._row(pool)
+        note_commit(request)
         _with_usage([row])
         return Response(PoolDocument(row).data)
 
@@ -138,6 +139,7 @@ class PoolViewSet(Paged, ListModelMixin, PeopleViewSet):
             require_confirmed(stranded_by(change), validated_data.get("confirm"))
             change()
             self.note(row, f"Runners retagged: {len(validated_data['add'])} joined, {len(validated_data['remove'])} left.")
+        note_commit(request)
         _with_usage([row])
         return Response(PoolDocument(row).data)
 

@@ -14,7 +14,7 @@ from rest_framework.response import Response
 
 from config.shared.confirmation import require_confirmed
 from judging import queue
-from judging.api.base import PeopleViewSet, actor
+from judging.api.base import PeopleViewSet, actor, note_commit
 from judging.api.documents import TagsSerializer
 from judging.api.permissions import IsOperatorOfSite
 from judging.api.strict import ActSerializer, FinalActSerializer, Paged
@@ -102,6 +102,8 @@ class ActsViewSet(Paged, PeopleViewSet):
             revoked = end_keys([runner], reason=validated_data["reason"])
             row = self.get_row(runner)
             self.note(row, f"Revoked. {validated_data['reason']}")
+        # The reaper returns the jobs if this call cannot.
+        note_commit(self.request)
         returned = take_back_revoked(revoked, by=actor(self.request))
         return Response(RunnerRevoked({"runner": row, "returned": returned}).data)
 

@@ -49,7 +49,7 @@ OWNED = {
 }
 """A row of an organization, with its place in the house."""
 SILENT = {"Date", "Expires", "Set-Cookie", "Content-Length"}
-BY_LOT = re.compile(r'name="csrfmiddlewaretoken" value="\w+"|csrfToken[^,]*|nonce="[^"]*"|name="_again" value="[^"]*"')
+BY_LOT = re.compile(r'name="csrfmiddlewaretoken" value="\w+"|csrfToken[^,]*|nonce="[^"]*"|name="(?:_again|form_key)" value="[^"]*"')
 
 
 class House:

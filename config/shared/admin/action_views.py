@@ -19,6 +19,7 @@ from django.urls import reverse
 
 from config.shared.admin.decorators import dialog_action
 from config.shared.admin.forms import NO_REASON, ActionForm
+from config.shared.admin.receipts import after_saving, note_saved
 from config.shared.atomic import savepoint
 from config.shared.contests import contests
 from config.shared.errors import Refusal
@@ -45,6 +46,8 @@ class Secret:
     code_address: str = ""
     provider: str = ""
     """Some slips have a personal code. Their holders log in with this provider, and enter it at that address."""
+    renewal: str = ""
+    """The address of the dialog that makes new ones, if the one that made these cannot be repeated."""
 
     @property
     def file(self) -> str:
@@ -102,14 +105,19 @@ class BaseActionView:
         with signed(actor(request)), savepoint():
             result: ActionResult = self.method(request, obj, form)
             if isinstance(obj, Model):
-                self.model_admin.log_change(request, obj, _entry(message_of(result), form))
+                with after_saving():
+                    self.model_admin.log_change(request, obj, _entry(message_of(result), form))
+            else:
+                note_saved(request)
         return result
 
     def perform_on_all(self, request: HttpRequest, objects: list[Any], form: ActionForm) -> list[ActionResult]:
         """Do the same for a method that `takes_list`."""
         with signed(actor(request)), savepoint():
             results: list[ActionResult] = self.method(request, objects, form)
-            log_changes(request, dict(zip(objects, map(message_of, results), strict=True)), form)
+            note_saved(request)
+            with after_saving():
+                log_changes(request, dict(zip(objects, map(message_of, results), strict=True)), form)
         return results
 
 
@@ -179,6 +187,8 @@ class ActionView(BaseActionView):
             result = result.finish()
         url = result.url if isinstance(result, Redirect) else self.get_success_url(request, obj, object_id)
         if isinstance(result, Secret):
+            teams = [str(team.pk) for team, _ in result.slips] if result.renewal else []
+            note_saved(request, renewal=result.renewal or request.get_full_path(), teams=teams)
             return TemplateResponse(request, "operators/shared/secret.html", {"secret": result, "next": url})
         messages.success(request, message_of(result))
         return redirect_from_dialog(request, url)
@@ -211,7 +221,8 @@ class ActionView(BaseActionView):
         path = path_of_page(request)
         is_gone = False
         if obj and {object_id, getattr(obj, "slug", None)} & set(path.split("/")):
-            is_gone = not type(obj)._base_manager.filter(pk=obj.pk).exists()
+            with after_saving():
+                is_gone = not type(obj)._base_manager.filter(pk=obj.pk).exists()
         if path.startswith(reverse("admin:index")) and not is_gone:
             return path
         route = f"admin:{self.model_admin.opts.app_label}_{self.model_admin.opts.model_name}"

@@ -72,6 +72,7 @@ class ConfirmSummaryMixin(ActionForm):
     """Refuse a form whose summary has changed since it was shown."""
 
     seen = forms.CharField(required=False, max_length=100, widget=forms.HiddenInput)
+    changed_message = CHANGED
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -84,7 +85,7 @@ class ConfirmSummaryMixin(ActionForm):
     def clean(self) -> dict[str, Any]:
         cleaned_data: dict[str, Any] = super().clean() or {}
         if cleaned_data.get("seen") and cleaned_data["seen"] != (digest := self.get_digest()):
-            self.add_error(None, CHANGED)
+            self.add_error(None, self.changed_message)
             self.data = self.data.copy()
             self.data["seen"] = digest
         return cleaned_data

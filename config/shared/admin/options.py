@@ -26,6 +26,7 @@ from config.shared.admin.action_views import ActionView
 from config.shared.admin.bulk_views import BulkActionView, has_nul
 from config.shared.admin.extensions import EXTENSIONS, AdminExtension
 from config.shared.admin.merging import MergingForm, MergingModelForm
+from config.shared.admin.receipts import note_saved
 from config.shared.admin.time_fields import Moment, MomentField
 from config.shared.contests import contests
 from config.shared.limit import Limit
@@ -239,11 +240,13 @@ class BaseAdmin(ModelAdmin):
     def log_addition(self, request: HttpRequest, obj: Any, message: Any) -> Any:
         """As Django has it, in the transaction of the form that made the row, which is signed with it."""
         sign(actor(request))
+        note_saved(request)
         return super().log_addition(request, obj, message)
 
     def log_change(self, request: HttpRequest, obj: Any, message: Any) -> Any:
         """As log_addition."""
         sign(actor(request))
+        note_saved(request)
         return super().log_change(request, obj, message)
 
     def get_object_label(self, obj: Any) -> object:

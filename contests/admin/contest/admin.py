@@ -355,7 +355,7 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
         atomic=False,
     )
     def print_passwords(self, request: HttpRequest, contest: Activity, form: NewPasswordsForm) -> ActionResult:
-        return renew_all(request, contest)
+        return renew_all(request, contest, form.teams)
 
     @dialog_action(
         description="Reveal the scoreboard",

@@ -20,6 +20,7 @@ from contests.models.options import ContestKind
 from contests.schedule import prepare
 from contests.schedule.contest_changes import SetTimes
 from contests.schedule.kinds import KINDS
+from judging.transactions import joint_transaction
 
 USUAL_LENGTH, USUAL_FREEZE = timedelta(hours=5), 60
 
@@ -70,7 +71,7 @@ def new_contest(request: HttpRequest, *, organization: UUID | None) -> HttpRespo
     kind = KINDS.get(form.cleaned_data["kind"])
     if kind and kind.name is ContestKind.OLYMPIAD:
         kind = replace(kind, scoreboard_hidden=form.cleaned_data["scoreboard"] == "hidden")
-    with signed(actor(request)):
+    with signed(actor(request)), joint_transaction():
         made = prepare.create(form.times(), organization=organization, time_zone=timezone.get_current_timezone_name(), kind=kind)
-    admin.site.get_model_admin(Activity).log_addition(request, made, "Made")
+        admin.site.get_model_admin(Activity).log_addition(request, made, "Made")
     return HttpResponseRedirect(reverse("jury_overview", args=[made.slug]))

@@ -92,6 +92,14 @@ class PartForm(TimeChangeForm):
         if "late_days" not in self.fields or not others.exists():
             del self.fields["late_in_all_parts"]
 
+    def clean_title(self) -> str:
+        """Stop the second of two operators who add the same part. She can still send the dialog again."""
+        title: str = self.cleaned_data["title"]
+        shown = self.parts_shown()
+        if shown is not None and self.contest.rounds.exclude(id__in=shown).filter(title=title).exists():
+            raise forms.ValidationError("Somebody has just added one of this name.")
+        return title
+
     def clean(self) -> dict[str, Any]:
         """Ask for both numbers of late work, or for neither."""
         cleaned_data = self.cleaned_data

@@ -16,6 +16,7 @@ from unfold.widgets import UnfoldBooleanSwitchWidget
 
 from config.shared.admin.action_views import redirect_from_dialog
 from config.shared.admin.forms import NO_REASON, ReasonForm
+from config.shared.admin.receipts import note_saved
 from config.shared.pages.not_done import FormResponse
 from config.shared.signing import actor
 from contests.access import EVERYTHING
@@ -105,6 +106,7 @@ def begin(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         )
         try:
             made = rejudging.begin(ids, by=actor(request), wanted=wanted)
+            note_saved(request)
             return redirect_from_dialog(request, reverse("jury_rejudging", args=[viewer.contest.slug, made]))
         except Refusal as refusal:
             refused = refusal.detail

@@ -37,8 +37,6 @@ class Moment(NamedTuple):
 class OpenedDialog:
     """The dialog carries this in a hidden field, so nothing is stored for one that is never sent."""
 
-    key: str
-    """Tells this dialog from another one with the same values."""
     address: str
     moment: Moment
     schedule: Schedule

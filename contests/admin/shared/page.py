@@ -11,6 +11,7 @@ from django.http import Http404, HttpRequest, HttpResponse, StreamingHttpRespons
 from django.template.response import TemplateResponse
 from django.urls import Resolver404, resolve
 
+from config.shared.admin.receipts import after_saving
 from config.shared.database import database_now
 from config.shared.limit import Limit
 from config.shared.signing import actor, signed
@@ -86,7 +87,8 @@ def may_open(request: HttpRequest, address: str) -> bool:
 def note(request: HttpRequest, row: Any, words: str) -> None:
     """Keep what this person did in the history of the row."""
     page: Any = admin.site.get_model_admin(type(row))
-    page.log_change(request, row, words)
+    with after_saving():
+        page.log_change(request, row, words)
 
 
 def shown(request: HttpRequest, template: str, viewer: Viewer, title: str, **facts: Any) -> HttpResponse:

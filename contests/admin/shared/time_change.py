@@ -1,11 +1,11 @@
 """The base of every dialog that changes times: it describes a change, shows its plan, and saves what was confirmed."""
 
-import secrets
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import cached_property, partial
 from typing import Any
+from uuid import UUID
 
 from django import forms
 from django.contrib import messages
@@ -18,13 +18,10 @@ from unfold.widgets import UnfoldBooleanSwitchWidget
 from config.shared.admin import html
 from config.shared.admin.confirmation import agrees_to_all
 from config.shared.admin.forms import ActionForm
-from config.shared.admin.merging import FORM_TOKEN, GONE_MEANWHILE, NOT_STORED, UNREADABLE, refusal_of
-from config.shared.confirmation import digest_of
-from config.shared.database import Clock
-from config.shared.pages.not_done import SHOWS_QUESTIONS, note_question
+from config.shared.admin.merging import GONE_MEANWHILE, UNREADABLE, refusal_of
+from config.shared.pages.not_done import note_question
 from config.shared.signing import actor
 from contests.admin.shared.consequences import consequences_of, late_but_in_time, topics_of
-from contests.admin.shared.one_path import EFFECTS_SEEN
 from contests.admin.shared.opened_dialog import Moment, OpenedDialog, present_moment, read_opened, who_changed_what
 from contests.changes.path import EffectsUnconfirmed, current_attempt
 from contests.errors import TimesRefused
@@ -37,15 +34,12 @@ from contests.schedule.plan import Consent, Plan
 from contests.schedule.values import Change, Schedule
 from contests.site.wording import worded
 from judging.errors import Refusal
-from judging.models import KeptAnswer
 from judging.text import many
 
 COUNT_PERMISSION = "judging.exclude_submission"
 COUNT_REASON = "The deadline was extended."
 NO_PLAN = "none"
 """The mark of a dialog that has shown no consequences."""
-NOT_TYPED = NOT_STORED | {FORM_TOKEN, EFFECTS_SEEN, SHOWS_QUESTIONS, "confirm", "anyway", "csrfmiddlewaretoken"}
-SAVED_ALREADY = "This was saved already. Reload the page to see it."
 TIME_HAS_PASSED = "Since you opened this dialog, the clock has reached a deadline, the freeze or the reveal of the scoreboard."
 READ_AGAIN = "Read the new result below, and save again if you still want it."
 
@@ -86,7 +80,7 @@ class TimeChangeForm(ActionForm):
     """A dialog that changes times. Its action calls `form.save()`, which returns a SavedChange.
 
     The consequences follow what is typed. Those that can do harm are shown once more before saving, unless the dialog opened with them.
-    If a colleague has changed the result since then, the dialog says so and asks again. Sent twice, it saves once.
+    If a colleague has changed the result since then, the dialog says so and asks again.
     """
 
     opened = forms.CharField(required=False, widget=forms.HiddenInput)
@@ -107,7 +101,7 @@ class TimeChangeForm(ActionForm):
             self.initial["seen"] = self.shown.mark if self.shown else NO_PLAN
             schedule = self.shown.before if self.shown else store.schedule_of(self.contest)
             # Django calls it when the dialog is rendered, and subclasses have settled their fields by then.
-            self.initial["opened"] = partial(self._stamp, secrets.token_hex(16), schedule, moment)
+            self.initial["opened"] = partial(self._stamp, schedule, moment)
         if self.offers_counting and self.request.user.has_perm(COUNT_PERMISSION):
             self._offer_counting()
 
@@ -174,11 +168,11 @@ class TimeChangeForm(ActionForm):
             self._ask_again(plan)
         return cleaned_data
 
-    def _stamp(self, key: str, schedule: Schedule, moment: Moment) -> str:
+    def _stamp(self, schedule: Schedule, moment: Moment) -> str:
         """Return the value of the field `opened` for a dialog that shows this schedule."""
         offered = {field.name: str(field.label) for field in self.visible_fields()}
         shown = without_other_teams(schedule, self.team)
-        return OpenedDialog(key, self.request.path, moment, shown, offered).signed()
+        return OpenedDialog(self.request.path, moment, shown, offered).signed()
 
     @cached_property
     def _is_stamped(self) -> bool:
@@ -190,30 +184,10 @@ class TimeChangeForm(ActionForm):
         opened = read_opened(self.data["opened"]) if self._is_stamped else None
         return opened if opened and opened.address == self.request.path else None
 
-    @cached_property
-    def _receipt(self) -> str:
-        """Return a digest of this dialog and of the values that were typed. Its confirmations are left out."""
-        if self._opened is None:
-            return ""
-        # Not by the present fields: the first saving may have taken some of them away.
-        names = sorted(self.request.POST.keys() - NOT_TYPED)
-        return digest_of([self._opened.key, [(name, self.request.POST.getlist(name)) for name in names]])
-
-    @cached_property
-    def _was_saved(self) -> bool:
-        return bool(self._receipt) and KeptAnswer.objects.filter(digest=self._receipt).exists()
-
-    def get_refusal(self) -> str:
-        return SAVED_ALREADY if self._was_saved else ""
-
     def full_clean(self) -> None:
         """Compare with the dialog as it was opened. The caller holds the contest's turn, so no colleague can save meanwhile."""
         super().full_clean()
         if not self._is_stamped:
-            return
-        if self._was_saved:
-            note_question(self.request)
-            self.add_error(None, SAVED_ALREADY)
             return
         moment = present_moment(self.contest)
         schedule = self._present_schedule(moment.last_record)
@@ -240,7 +214,11 @@ class TimeChangeForm(ActionForm):
         for sentence in news:
             self.add_error(None, sentence)
         self.data = self.data.copy()
-        self.data["opened"] = self._stamp(self._opened.key if self._opened else secrets.token_hex(16), schedule, moment)
+        self.data["opened"] = self._stamp(schedule, moment)
+
+    def parts_shown(self) -> list[UUID] | None:
+        """Return the parts that the contest had when the dialog was opened; None for a program's own call."""
+        return [part.id for part in self._opened.schedule.parts] if self._opened else None
 
     def _present_schedule(self, last_record: int) -> Schedule:
         """Every change of times has a record in the ledger. Without a new one, the schedule need not be read."""
@@ -302,8 +280,6 @@ class TimeChangeForm(ActionForm):
                 raise
             self.add_error(refusal.field, refusal_text(refusal, self.contest))
             raise Refusal("Nothing was saved.") from refusal
-        if self._receipt:
-            KeptAnswer.objects.create(digest=self._receipt, encrypted=b"", contests=[self.contest.id], created_at=Clock())
         if not self.cleaned_data.get("count_late"):
             return SavedChange(plan)
         reason = self.cleaned_data.get("reason") or COUNT_REASON

@@ -17,6 +17,7 @@ from config.shared.admin.decorators import DialogTexts, column, dialog_action
 from config.shared.admin.filters import MomentFilter, SeenSelectFilter
 from config.shared.admin.forms import ReasonForm
 from config.shared.admin.options import ReadOnlyAdmin
+from config.shared.admin.receipts import note_saved
 from config.shared.admin.search import SearchByIdMixin
 from config.shared.confirmation import digest_of
 from config.shared.signing import actor
@@ -139,7 +140,9 @@ class SubmissionAdmin(JuryPageMixin, DownloadsMixin, SearchByIdMixin, ReadOnlyAd
         moved = posted and request.POST.get("counted") != seen
         if posted and not moved and form.is_valid():
             try:
-                return HttpResponseRedirect(html.page_of(form.begin(describe_filters(request))))
+                made = form.begin(describe_filters(request))
+                note_saved(request)
+                return HttpResponseRedirect(html.page_of(made))
             except Refusal as refusal:
                 form.add_error(None, refusal.detail)
         texts = DialogTexts("Rejudge what is listed", EACH_AGAIN, "Rejudge all of these")

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
+from functools import cached_property
 from typing import Any
 
 from django import forms
@@ -12,7 +13,7 @@ from django.urls import reverse
 from django.utils.html import format_html
 
 from config.shared.admin.action_views import Secret
-from config.shared.admin.confirmation import ConfirmSummaryMixin
+from config.shared.admin.confirmation import CHANGED, ConfirmSummaryMixin
 from config.shared.admin.forms import ReasonForm
 from config.shared.confirmation import digest_of
 from contests.accounts import personal_codes
@@ -24,7 +25,9 @@ from contests.errors import NotATeamsAccount
 from contests.models import Activity, Participant
 from contests.models.teams import listed_login_of, profile_of
 from contests.site.wording import worded
+from judging.admin.sent_once import teams_on_sheet
 from judging.text import many
+from judging.transactions import joint_transaction
 
 MOST_NAMED = 20
 
@@ -37,8 +40,29 @@ def teams_of(contest: Activity, *, logins: Iterable[str] | None = None) -> Query
     return found if logins is None else found.filter(user__username__in=list(logins))
 
 
-class NewPasswordsForm(ReasonForm):
-    """Why a team, or every team of a contest, gets a new password."""
+class NewPasswordsForm(ConfirmSummaryMixin, ReasonForm):
+    """Why a team, or every team of a contest, gets a new password. The dialog asks again if a colleague has just made some."""
+
+    changed_message = "Nothing was saved. Since you opened this dialog, somebody has set a new password. Sending it again replaces that."
+
+    @cached_property
+    def teams(self) -> list[Participant]:
+        """Return whose passwords are replaced. The address can name a sheet that never reached its operator."""
+        if isinstance(self.obj, Participant):
+            return [self.obj]
+        found = teams_of(self.obj)
+        if "sheet" in self.request.GET:
+            found = found.filter(id__in=teams_on_sheet(self.request.GET["sheet"]))
+        return list(found)
+
+    @property
+    def object_name(self) -> str:
+        return f"only the {len(self.teams)} on the lost sheet" if "sheet" in self.request.GET else ""
+
+    def get_digest(self) -> str:
+        if isinstance(self.obj, Participant):
+            return digest_of([self.obj.user.password])
+        return digest_of([str(self.obj.sheet_made_at)])
 
     def get_refusal(self) -> str:
         if not isinstance(self.obj, Participant):
@@ -49,14 +73,12 @@ class NewPasswordsForm(ReasonForm):
 
     def get_summary(self) -> Iterator[object]:
         """Yield whose password it is, which accounts keep theirs, and where else it changes."""
-        is_one = isinstance(self.obj, Participant)
-        if is_one:
+        if isinstance(self.obj, Participant):
             yield f"{self.obj.called}, login {self.obj.user.get_username()}"
-        teams = [self.obj] if is_one else list(teams_of(self.obj))
-        awaited = sum(profile_of(team).awaits_code for team in teams)
+        awaited = sum(profile_of(team).awaits_code for team in self.teams)
         if awaited:
             yield f"Each personal code that has not been entered is replaced too: {awaited} in all."
-        teams = [team for team in teams if not profile_of(team).awaits_code]
+        teams = [team for team in self.teams if not profile_of(team).awaits_code]
         only = limit_in(self.request)
         reasons = protected([team.user for team in teams], only=only)
         for account, reason in list(reasons.items())[:MOST_NAMED]:
@@ -74,7 +96,9 @@ def can_have_code(team: Participant) -> bool:
 
 
 class NewCodeForm(ConfirmSummaryMixin, ReasonForm):
-    """Why a place gets a new personal code. The dialog asks again if an account has entered the old code meanwhile."""
+    """Why a place gets a new personal code. The dialog asks again if the old code was entered or replaced meanwhile."""
+
+    changed_message = f"{CHANGED} If a colleague has just made a code, a new one makes that slip useless."
 
     def get_refusal(self) -> str:
         return "" if can_have_code(self.obj) else "Personal codes need an OpenID provider, and a contest that is not for practice."
@@ -85,7 +109,7 @@ class NewCodeForm(ConfirmSummaryMixin, ReasonForm):
         return super().clean()
 
     def get_digest(self) -> str:
-        return digest_of([self.obj.user_id])
+        return digest_of([self.obj.user_id, profile_of(self.obj).code_digest])
 
     def get_summary(self) -> Iterator[object]:
         """Yield which account loses the place, and what stays with the place."""
@@ -114,10 +138,10 @@ def renew_code(request: HttpRequest, team: Participant) -> Secret:
     return sheet(request, team.activity, f"{team.name} has a new personal code.", {renewed: code})
 
 
-def renew_all(request: HttpRequest, contest: Activity) -> Secret:
-    """Give a contest's teams new passwords, and return their sheet. It names the protected accounts. Raises NotATeamsAccount."""
-    codes = personal_codes.renew_awaited(contest)
-    teams = list(teams_of(contest))
+@joint_transaction()
+def renew_all(request: HttpRequest, contest: Activity, teams: list[Participant]) -> Secret:
+    """Give these teams new passwords, and return their sheet. It names the protected accounts. Raises NotATeamsAccount."""
+    codes = personal_codes.renew_awaited(contest, [team.id for team in teams])
     try:
         made = codes | renew(teams, only=limit_in(request))
     except NotATeamsAccount:

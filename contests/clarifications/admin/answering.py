@@ -29,6 +29,7 @@ from contests.models.letters import letters_of, present_letters
 from contests.scoreboard.board import assignments_of
 from contests.site.wording import worded
 from contests.visibility import JURY, may, not_over
+from judging.admin.sent_once import OneTransactionMixin
 from judging.text import many, trimmed
 
 READY = [("", "None"), *((text, text) for text in clarifications.READY)]
@@ -66,10 +67,10 @@ def _who_waits(count: int) -> str:
 
 
 class AnswerForm(ActionForm):
-    """A ready answer or one's own words, to the team that asked or to all."""
+    """A ready answer, one's own words or both, to the team that asked or to all."""
 
     ready = forms.ChoiceField(choices=READY, required=False, label="Ready answer", widget=UnfoldAdminSelectWidget)
-    text = TypedText(required=False, label="Or in your own words")
+    text = TypedText(required=False, label="Your own words", help_text="With a ready answer, they follow it.")
     to_all = forms.BooleanField(required=False, label="Show question and answer to all $teams", widget=UnfoldBooleanWidget)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -81,7 +82,8 @@ class AnswerForm(ActionForm):
     def clean(self) -> dict[str, Any]:
         """One of the two must say something."""
         cleaned_data = super().clean() or {}
-        cleaned_data["answer"] = cleaned_data.get("text") or cleaned_data.get("ready") or ""
+        said = [cleaned_data.get("ready"), cleaned_data.get("text")]
+        cleaned_data["answer"] = "\n".join(filter(None, said))
         if not cleaned_data["answer"].strip():
             raise forms.ValidationError("Choose a ready answer or write one.")
         return cleaned_data
@@ -130,7 +132,7 @@ class MessageForm(ActionForm):
     text = TypedText(label="Message")
 
 
-class AnnouncementForm(ActionForm):
+class AnnouncementForm(OneTransactionMixin):
     """The text of an announcement to every team."""
 
     contest = forms.ModelChoiceField(Activity.objects.none(), label="$Contest", widget=UnfoldAdminSelectWidget)

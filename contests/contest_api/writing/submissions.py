@@ -23,6 +23,7 @@ from contests.problems.offered import ANSWERS, offered
 from contests.scoreboard.board import assignments_of
 from contests.submissions.sources import Source, store_sources
 from contests.submissions.submit import admit, admit_language, arrival, submit
+from judging.api.base import note_commit
 from judging.errors import MalformedRequest, NotAllowed
 
 
@@ -78,6 +79,7 @@ def post_submission(view: View, reader: Reader, request: Request) -> Document:
     admit(team, task, key=None, at=at)
     admit_language(team, task, props=props, key=None)
     receipt = submit(team, task, files=store_sources(sources, team=team.id), props=props, key=None, at=at)
+    note_commit(request)
     return submission(view, ContestSubmission.objects.get(id=receipt.submission))
 
 

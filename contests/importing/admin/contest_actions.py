@@ -8,6 +8,7 @@ from django.urls import reverse
 from config.shared.admin.action_views import ActionResult, Redirect
 from config.shared.admin.decorators import dialog_action
 from config.shared.admin.extensions import AdminExtension, register_extension
+from config.shared.atomic import after_commit
 from config.shared.database import database_now
 from contests.access import has_started
 from contests.importing import contest_copy, copying, import_contest, participant_import
@@ -21,6 +22,7 @@ from contests.models import Activity
 from contests.models.teams import CodeState
 from contests.site.wording import worded
 from judging.text import many
+from judging.transactions import slow_transaction
 
 
 @register_extension(Activity)
@@ -37,9 +39,13 @@ class ContestImportExtension(AdminExtension):
         atomic=False,
     )
     def take_in(self, request: HttpRequest, contest: Activity, form: ImportTeamsForm) -> ActionResult:
-        taken, generated = participant_import.take_in(contest.id, form.cleaned_data["lines"], only=self.model_admin.limit(request))
-        words = f"{many(taken, worded('$team', contest))} joined {contest.title}."
-        return after_import(request, contest, words, lines=form.cleaned_data["lines"], generated=generated)
+        lines = form.cleaned_data["lines"]
+        participant_import.hash_passwords(lines)
+        # The sheet is made before the commit, so that no failure can come between new passwords and their operator.
+        with slow_transaction():
+            taken, generated = participant_import.take_in(contest.id, lines, only=self.model_admin.limit(request))
+            words = f"{many(taken, worded('$team', contest))} joined {contest.title}."
+            return after_import(request, contest, words, lines=lines, generated=generated)
 
     @dialog_action(
         description="Import $contest package",
@@ -55,13 +61,14 @@ class ContestImportExtension(AdminExtension):
         """Import a contest of another contest system."""
         package, problems = form.cleaned_data["reading"].package, form.cleaned_data["reading"].problems
         only = self.model_admin.limit(request)
-        generated = import_contest.take_over(
-            contest, package, problems, form.cleaned_data["lines"], only=only, past_start=form.cleaned_data["past_start"]
-        )
-        contest_reading.finish(form.cleaned_data["drop"])
-        contest.refresh_from_db()
-        words = f"{contest.title} has the times, problems and teams of the package."
-        return after_import(request, contest, words, lines=form.cleaned_data["lines"], generated=generated)
+        lines, past_start = form.cleaned_data["lines"], form.cleaned_data["past_start"]
+        participant_import.hash_passwords(lines)
+        with slow_transaction():
+            generated = import_contest.take_over(contest, package, problems, lines, only=only, past_start=past_start)
+            after_commit(partial(contest_reading.finish, form.cleaned_data["drop"]))
+            contest.refresh_from_db()
+            words = f"{contest.title} has the times, problems and teams of the package."
+            return after_import(request, contest, words, lines=lines, generated=generated)
 
     @dialog_action(
         description="Copy $teams from another $contest",

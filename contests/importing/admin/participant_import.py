@@ -2,12 +2,14 @@
 
 import hashlib
 from collections.abc import Iterable, Mapping
+from dataclasses import replace
 from typing import Any
 
 from django import forms
 from django.conf import settings
 from django.http import HttpRequest
 from django.template.loader import render_to_string
+from django.urls import reverse
 from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminSelectWidget, UnfoldAdminTextareaWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin.action_views import ActionResult
@@ -220,4 +222,6 @@ def after_import(request: HttpRequest, contest: Activity, words: str, *, lines: 
         words += f" {listed_logins(strangers)}: {FOUND_LATE}. If it is not your team's, delete the team and add it with another login."
     if not generated:
         return words
-    return sheet(request, contest, words, {team: generated[team.user.username] for team in teams_of(contest, logins=generated)})
+    passwords = {team: generated[team.user.username] for team in teams_of(contest, logins=generated)}
+    renewal = reverse("admin:contests_activity_print_passwords", args=[contest.id])
+    return replace(sheet(request, contest, words, passwords), renewal=renewal)

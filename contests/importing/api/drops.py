@@ -26,7 +26,7 @@ from contests.models import CandidateState, Drop, DropCandidate, DropPurpose, Dr
 from contests.models.drops import IN_PROGRESS
 from contests.problems.own_types import TYPE_LENGTH, validate_new_type
 from contests.problems.packages import TITLE_LENGTH
-from judging.api.base import account, actor
+from judging.api.base import account, actor, note_commit
 from judging.api.documents import Document
 from judging.api.fields import Instant
 from judging.api.parsers import PeoplesParser
@@ -192,6 +192,7 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
         return self.contest.drops.exclude(purpose=DropPurpose.CONTEST).prefetch_related("candidates__assignment")
 
     def check_rights(self) -> None:
+        super().check_rights()
         purpose = DropPurpose.REPLACEMENT if "replaces" in self.request.data else DropPurpose.PROBLEMS
         self.require(Drop(contest=self.contest, purpose=purpose).permission)
 
@@ -247,6 +248,7 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
             keys = _confirmed_keys(row, said["candidates"], said.get("confirm"), request)
             confirm_and_import(row, keys, by=account(request), actor=actor(request), answers=said["answers"])
             self.note(self.contest, f"Reading of {row.name} confirmed.")
+        note_commit(request)
         return self.retrieve(request, slug, drop)
 
     @extend_schema(request=None, responses=DropDocument)

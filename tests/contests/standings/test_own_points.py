@@ -205,7 +205,7 @@ def points(course):
 def opened(course, address):
     """Return the fields of a dialog, with a yes to whatever follows."""
     fields = values_in(form_with(course.jury.get(address).content.decode(), "form_token"))
-    return {name: value for name, value in fields.items() if name not in ("form_token", "confirm")} | {"anyway": "on"}
+    return {name: value for name, value in fields.items() if name not in ("form_token", "form_key", "confirm")} | {"anyway": "on"}
 
 
 def grade_address(course):

@@ -11,6 +11,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 
 from tests.support.open_forms import form_with, posted, values_in
+from tests.support.twice import send_again
 
 MOST_CONFIRMATIONS = 3
 
@@ -104,6 +105,8 @@ def send(
         if answer.status_code == 302:
             asked = " ".join([facts, *promises, *effects])
             promises.append(_said(parsed(f"<p>{take_messages(answer)}</p>"), "p"))
+            if "form_key" in values:
+                send_again(client, address, values)
             said = " ".join(dict.fromkeys(promises))
             return Outcome(
                 True, f"{facts} {said}", said, next_page=answer["Location"], fields=set(values_in(form)), asked=asked, effects=effects

@@ -1,4 +1,7 @@
-"""Each POST of the operators' pages is a step of the simulated jury, or leaves points, deadlines and secrets as they were."""
+"""Each POST of the operators' pages is a step of the simulated jury, or leaves points, deadlines and secrets as they were.
+
+Each dialog is sent twice, here or by the simulated jury, and must be saved once.
+"""
 
 import io
 from dataclasses import replace
@@ -52,6 +55,7 @@ from tests.support.reading import elements, words
 from tests.support.site import pdf
 from tests.support.standard_packages import standard
 from tests.support.tasks import run_tasks
+from tests.support.twice import send_again
 from tests.support.webhooks import some_message
 from tests.support.writing import Form
 from tests.support.written_problems import released_driver
@@ -86,6 +90,8 @@ class Operating:
         if "anyway" in values and (shown := elements(answer, "[name=confirm]")):
             answer = self.client.post(address, posted(values | {"confirm": shown[0]["value"]}))
         assert answer.status_code in {200, 302}, f"{route} answers {answer.status_code}: {words(answer)[-900:]}"
+        if "form_key" in values:
+            send_again(self.client, address, values)
         self.routes.add(route)
         assert self._facts() == self.facts, route
         states = (State(setup, database_now()) for setup in (self.setup, read_setup(self.contest.id)))
@@ -93,6 +99,7 @@ class Operating:
 
     def _filled(self, page, typed: dict[str, object]) -> dict[str, object]:
         values = values_in(form_with(page.content.decode(), "form_token"))
+        assert values["form_key"]
         return values | {name: PASSWORD for name in ("reason", "password") if name in values} | typed
 
     def send(self, route: str, *row, query: str = "", **typed: object) -> None:

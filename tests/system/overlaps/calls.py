@@ -68,6 +68,8 @@ def _confirmed(browser, address, page, typed_in):
     for _ in range(MOST_QUESTIONS):
         values = values_in(form_with(page.content.decode(), "form_token"))
         values |= {"anyway": "on", "reason": "It was decided so", "password": PASSWORD} | typed_in
+        # It is sent again as another operator's form, and not as a repeat.
+        values.pop("form_key", None)
         page = send()
         if page.status_code != 422:
             assert page.status_code in {200, 302}, page.content

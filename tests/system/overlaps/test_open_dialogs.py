@@ -11,13 +11,14 @@ from config.shared.admin.action_views import ActionView
 from config.shared.database import database_now
 from config.shared.signing import signed
 from contests.access import Role, Window
-from contests.admin.shared.time_change import SAVED_ALREADY, TimeChangeForm
+from contests.admin.shared.time_change import TimeChangeForm
 from contests.models import Activity, Assignment, Interruption, Round
 from contests.pools.routing import assign
 from contests.schedule.clock_changes import GoOn, Interrupt
 from contests.schedule.contest_changes import AddMinutes, SetTimes
 from contests.schedule.part_changes import GiveExtraTime, MoveProblem, SavePart
 from contests.schedule.store import change_times, schedule_of, start_window
+from judging.admin.sent_once import SAVED_ALREADY
 from tests import factories
 from tests.contests.changes.scene import dialog, typed
 from tests.support.classes import as_class
