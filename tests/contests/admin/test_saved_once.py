@@ -18,7 +18,7 @@ from judging.admin import sent_once
 from judging.models import Submission
 from tests.factories import logged_in
 from tests.support.contests import multipart
-from tests.support.meeting import in_own_session
+from tests.support.locks import in_own_session
 from tests.support.open_forms import OpenForm, form_with, posted, values_in
 from tests.support.reading import elements, words
 from tests.support.tokens import post, program_of
