@@ -13,7 +13,7 @@ from django.utils.text import slugify
 from contests.errors import PackageRefused
 from contests.importing.formats.cleaning import clean, needs_cleaning
 from contests.importing.formats.pairs import by_test, rival_answers, unknown_pairs
-from contests.importing.formats.source import listed, natural
+from contests.importing.formats.source import natural
 from contests.problems import packages
 from contests.problems.naming_tests import names_of_inputs
 from contests.problems.statements.converter.source import PICTURE_ENDINGS
@@ -25,6 +25,7 @@ from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_ENTRIES, hidden_part, refusing
 from runners.agent.packages.tar_reader import is_tar_name, repack_as_zip
 from runners.agent.packages.zip_reader import open_archive
+from runners.agent.rules.findings import listed
 
 SAMPLE_WORD = re.compile(r"(?<![a-z])(?:sample|example)")
 SECRET_WORD = re.compile(r"secret|hidden")

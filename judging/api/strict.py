@@ -1,6 +1,6 @@
 """What the operators' calls share: no member is ignored, lists have cursors, and consequences are confirmed.
 
-Calls of earlier releases ignore unknown members and ask nothing, so they use only `ConfirmMember`.
+The lenient calls ignore unknown members, so they use only `ConfirmMember`.
 """
 
 from collections.abc import Mapping, Sequence

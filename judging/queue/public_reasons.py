@@ -12,6 +12,7 @@ from runners.agent import PRODUCT
 from runners.agent.errors import IN_THE_LOG
 from runners.agent.problem_types import PROBLEM_TYPES
 from runners.models import Runner
+from runners.releases import is_too_old
 
 TOO_MUCH_OUTPUT = f"The run's output is longer than a message on the channel may be: {settings.CHANNEL_MAX_BYTES:,} bytes."
 """The server fails a run with this in its runner's name."""
@@ -21,8 +22,9 @@ def public_reason(reason: str, *, job: UUID, runner: UUID) -> str:
     """Return the part of a runner's reason that anybody may read."""
     if not reason.strip() or reason == TOO_MUCH_OUTPUT:
         return reason
+    product, version = Runner.objects.filter(id=runner).values_list("product", "version").first() or ("", "")
     of_own_type = Job.objects.filter(id=job).exclude(lane__problem_type__in=PROBLEM_TYPES)
-    if of_own_type.exists() and not Runner.objects.filter(id=runner, product=PRODUCT).exists():
-        # Such a runner is the judge, or passes its words on.
+    # Such a runner is the judge, or passes its words on. So may an old one of ours, with the job that it held at an upgrade.
+    if is_too_old(product, version) or (product != PRODUCT and of_own_type.exists()):
         return f"the judge gave no verdict; {IN_THE_LOG}"
     return reason

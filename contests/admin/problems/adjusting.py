@@ -14,7 +14,6 @@ from unfold.widgets import (
 )
 
 from config.shared.admin.forms import ActionForm, ReasonForm
-from config.shared.admin.merging import FORM_TOKEN
 from config.shared.database import database_now
 from contests.access import has_started
 from contests.admin.problems.rows import rows_of
@@ -147,7 +146,7 @@ class AdjustProblemForm(ReasonForm):
     def clean_color(self) -> str:
         """A problem without a colour of its own gets none by being saved."""
         color: str = self.cleaned_data["color"]
-        is_untouched = FORM_TOKEN in self.data and color.upper() == self.initial["color"].upper()
+        is_untouched = color.upper() == self.initial["color"].upper()
         return self.obj.color if is_untouched else color
 
     def clean_letter(self) -> str:

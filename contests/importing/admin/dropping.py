@@ -42,8 +42,8 @@ def add(request: HttpRequest, viewer: Viewer) -> Answer:
         part_id = UUID(wanted) if wanted else None
         in_background = is_script or "background" in request.POST
         drops = _receive(request, viewer, part_id, in_background=in_background)
-        if not in_background and not DropCandidate.objects.filter(drop__in=drops).exclude(assignment=None).exists():
-            # The list says why nothing was imported.
+        if not in_background and not _is_done(drops):
+            # The list says why nothing was imported, or what it asks.
             refused = list_view.page(request, viewer.contest.slug)
             refused.status_code = NOT_DONE
             return refused
@@ -57,6 +57,13 @@ def add(request: HttpRequest, viewer: Viewer) -> Answer:
         messages.error(request, complaint)
     # The page's script would follow a redirect, and use up the messages unseen.
     return HttpResponse(status=204, headers={"Location": back["Location"]})
+
+
+def _is_done(drops: list[Drop]) -> bool:
+    """Return True if some problem is in the contest now, and none waits for an answer."""
+    has_problem = DropCandidate.objects.filter(drop__in=drops).exclude(assignment=None).exists()
+    asking = Drop.objects.filter(id__in=[drop.id for drop in drops], state=DropState.ASKING)
+    return has_problem and not asking.exists()
 
 
 def _receive(request: HttpRequest, viewer: Viewer, part_id: UUID | None, *, in_background: bool) -> list[Drop]:

@@ -48,7 +48,6 @@ def import_problems_of(
     drop: Drop,
     upload: Path,
     *,
-    for_program: bool = False,
     is_agreed: bool = False,
     turn: Turn | None = None,
 ) -> None:
@@ -71,15 +70,15 @@ def import_problems_of(
         by_key = {storable(found.key): found for found in readings.candidates}
         while candidate := _next_or_finish(drop):
             turn.end_if_due()
-            _import(drop, candidate, by_key.get(candidate.key), for_program=for_program, is_agreed=is_agreed)
+            _import(drop, candidate, by_key.get(candidate.key), is_agreed=is_agreed)
             turn.note_step()
 
 
-def import_unread(drop: Drop, *, for_program: bool, is_agreed: bool) -> None:
+def import_unread(drop: Drop, *, is_agreed: bool) -> None:
     """Make the upload itself the package of one problem. Raises DropEnded, a Refusal."""
     _record(drop, Readings([Found(drop.name, key=drop.name)]), Search())
     while candidate := _next_or_finish(drop):
-        _import(drop, candidate, None, for_program=for_program, is_agreed=is_agreed)
+        _import(drop, candidate, None, is_agreed=is_agreed)
 
 
 def _prepare(drop: Drop, found: Found | None) -> PreparedPackage:
@@ -175,7 +174,7 @@ def _next_or_finish(drop: Drop) -> DropCandidate | None:
     return None
 
 
-def _import(drop: Drop, candidate: DropCandidate, found: Found | None, *, for_program: bool, is_agreed: bool) -> None:
+def _import(drop: Drop, candidate: DropCandidate, found: Found | None, *, is_agreed: bool) -> None:
     try:
         if found and found.exercise:
             found = answered(drop, found, {row["name"]: row["answer"] for row in candidate.rows})

@@ -73,7 +73,7 @@ def import_now(drop: Drop, *, is_agreed: bool = False) -> None:
         while unfinished.filter(id=drop.id).exists():
             oldest = unfinished.first() or drop
             is_own = oldest.id == drop.id
-            _run(oldest, for_program=is_own, is_agreed=is_own and is_agreed)
+            _run(oldest, is_agreed=is_own and is_agreed)
     except Refusal as refusal:
         _fail_now(drop, refusal.detail)
     except Exception:
@@ -89,7 +89,7 @@ def confirm_and_import(drop: Drop, keys: Collection[str], *, by: User, actor: st
         import_drops.defer_first(contest=str(drop.contest_id))
 
 
-def _run(drop: Drop, *, for_program: bool = False, is_agreed: bool = False, turn: Turn | None = None) -> None:
+def _run(drop: Drop, *, is_agreed: bool = False, turn: Turn | None = None) -> None:
     """Do all that can be done for one drop. Raises StorageBusy, StorageUnavailable, TurnOver; then it can be run again."""
     try:
         with one_transaction():
@@ -100,9 +100,9 @@ def _run(drop: Drop, *, for_program: bool = False, is_agreed: bool = False, turn
             if drop.purpose == DropPurpose.CONTEST:
                 read_contest_drop(drop, path)
             elif drop.problem_type:
-                import_unread(drop, for_program=for_program, is_agreed=is_agreed)
+                import_unread(drop, is_agreed=is_agreed)
             else:
-                import_problems_of(drop, path, for_program=for_program, is_agreed=is_agreed, turn=turn)
+                import_problems_of(drop, path, is_agreed=is_agreed, turn=turn)
     except states.DropEnded:
         return
     except (StorageBusy, StorageUnavailable, TurnOver):

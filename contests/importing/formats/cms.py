@@ -14,9 +14,10 @@ from contests.importing.formats.plain import find_pairs, guessed_solutions
 from contests.importing.formats.problem import Group, Problem, Test
 from contests.importing.formats.programs import HEADERS, family_of
 from contests.importing.formats.recipes import Recipe
-from contests.importing.formats.source import Source, Unconvertible, limit, listed, number, sequence
+from contests.importing.formats.source import Source, Unconvertible, limit, number, sequence
 from contests.importing.formats.statements import language_code
 from runners.agent.packages.features import EVAL_MACRO
+from runners.agent.rules.findings import listed
 
 OF_TASK_MAKER = "task.yaml.orig"
 """task-maker writes task.yaml from it, so repositories keep only this file."""

@@ -12,8 +12,9 @@ from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Checking, Files, Problem, Protocol
 from contests.importing.formats.programs import SHIPPED, compare_by_lines, family_of, headers_beside, mentions
 from contests.importing.formats.shipped.dmoj_python import OFFERED
-from contests.importing.formats.source import Source, Unconvertible, listed, mapping, number, sequence
+from contests.importing.formats.source import Source, Unconvertible, mapping, number, sequence
 from runners.agent.packages.icpc.validators import TEAM_SOURCE
+from runners.agent.rules.findings import listed
 
 PROTOCOLS: dict[str, Protocol] = {"default": "dmoj", "testlib": "testlib", "coci": "coci", "cms": "cms"}
 BRIDGED_KEYS = frozenset({"files", "type", "lang", "unbuffered", "treat_checker_points_as_percentage"})

@@ -10,9 +10,10 @@ from contests.importing.formats.fps_files import ITEM_FILE, items_in
 from contests.importing.formats.fps_statements import read_statement
 from contests.importing.formats.problem import Checking, Group, Problem, Protocol, Solution, Test
 from contests.importing.formats.programs import INCLUDES_TESTLIB, as_on_online_judge, compare_by_lines, mentions
-from contests.importing.formats.source import Source, Unconvertible, listed, number
+from contests.importing.formats.source import Source, Unconvertible, number
 from contests.importing.formats.testlib import with_header
 from runners.agent.packages.features import BLANK_LINES, INNER_SPACES
+from runners.agent.rules.findings import listed
 from runners.agent.rules.sums import add_points
 
 UNITS = {"time_limit": {"s": 1, "ms": 1000}, "memory_limit": {"mb": 1, "kb": 1024}}

@@ -12,10 +12,11 @@ from contests.importing.formats.limits import use_largest
 from contests.importing.formats.plain import named_solutions
 from contests.importing.formats.problem import Checking, Files, Limits, Problem, Protocol, Solution
 from contests.importing.formats.programs import HEADERS, as_on_online_judge, compare_by_lines, family_of, headers_beside, mentions
-from contests.importing.formats.source import Source, Unconvertible, beginning, listed, number, sequence
+from contests.importing.formats.source import Source, Unconvertible, beginning, number, sequence
 from contests.importing.formats.testlib import EXACT, use_standard_checker, with_header
 from runners.agent.packages.features import INNER_SPACES
 from runners.agent.packages.icpc.validators import TEAM_SOURCE
+from runners.agent.rules.findings import listed
 
 CONFIG_FILES = ("testdata/config.yaml", "testdata/config.yml", "config.yaml", "config.yml", "data/config.yaml", "data/config.yml")
 INI_FILES = ("testdata/config.ini", "testdata/Config.ini")

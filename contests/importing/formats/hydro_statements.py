@@ -7,8 +7,9 @@ from pathlib import Path
 from urllib.parse import quote, unquote
 
 from contests.importing.formats.problem import Files, Problem
-from contests.importing.formats.source import Source, listed
+from contests.importing.formats.source import Source
 from contests.importing.formats.statements import EDITORIAL, guessed_language, heading, language_code, statement
+from runners.agent.rules.findings import listed
 
 PUBLIC_FOLDER = "additional_file"
 STATEMENT_NAME = re.compile(r"problem(?:[_.](?P<language>[A-Za-z_]+))?\.(?:md|pdf)")

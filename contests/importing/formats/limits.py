@@ -5,8 +5,9 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from contests.importing.formats.problem import Limits, Problem, Test, TestLimits
-from contests.importing.formats.source import Source, Unconvertible, listed
+from contests.importing.formats.source import Source, Unconvertible
 from runners.agent.packages.icpc.limit_factors import EVERY
+from runners.agent.rules.findings import listed
 from runners.agent.rules.harmless_settings import MIN_MEMORY_MB, MIN_TIME_MS
 from runners.agent.rules.language_table import find_language, language_of
 

@@ -9,13 +9,13 @@ from contests.importing.formats.account import account_for_rest, has_judging_cod
 from contests.importing.formats.completing import MAX_GUESSED_SOLUTIONS, is_like_solution
 from contests.importing.formats.programs import HEADERS, family_of
 from contests.importing.formats.recipes import is_python_2
-from contests.importing.formats.source import Source, beginning, files_below, listed
+from contests.importing.formats.source import Source, beginning, files_below
 from contests.importing.formats.unit_tests.package import tests_without_input
 from runners.agent.errors import Invalid
 from runners.agent.packages import icpc
 from runners.agent.packages.formats import type_of
 from runners.agent.packages.icpc.package import CHECKER, KNOWN_AT_TOP
-from runners.agent.rules.findings import finding_of
+from runners.agent.rules.findings import finding_of, listed
 
 OF_TESTS = frozenset({".in", ".ans", ".yaml", ".interaction", ".args", ".statement", ".download"})
 FOR_PEOPLE = frozenset({"solution", "solutions"})

@@ -14,16 +14,7 @@ from contests.importing.formats.graders import GRADER_LANGUAGES, include
 from contests.importing.formats.pairs import by_test, pairs_among, say_the_same
 from contests.importing.formats.problem import Checking, Files, Group, Problem, Solution, Test
 from contests.importing.formats.programs import family_of, headers_beside, mentions
-from contests.importing.formats.source import (
-    Source,
-    Unconvertible,
-    beginning,
-    files_below,
-    is_visible,
-    limit,
-    listed,
-    natural,
-)
+from contests.importing.formats.source import Source, Unconvertible, beginning, files_below, is_visible, limit, natural
 from contests.importing.formats.statements import (
     KINDS,
     SECRET_HEADING,
@@ -36,7 +27,7 @@ from contests.importing.formats.statements import (
 from contests.importing.formats.testlib import with_header
 from runners.agent.packages.icpc.domjudge import DEFAULT_PROGRAMS, INI, read_ini, read_name
 from runners.agent.packages.icpc.included_names import missing_files
-from runners.agent.rules.findings import choice, warning
+from runners.agent.rules.findings import choice, listed, warning
 from runners.agent.rules.language_table import known_language
 
 TEST_FOLDER = re.compile(

@@ -5,8 +5,9 @@ import tomllib
 from typing import Any
 
 from contests.importing.formats.problem import Files
-from contests.importing.formats.source import Source, listed, mapping, sequence
+from contests.importing.formats.source import Source, mapping, sequence
 from contests.importing.formats.statements import language_code, statement
+from runners.agent.rules.findings import listed
 
 SETTINGS = "problem.toml"
 KEYS = frozenset({"id", "statements", "constraints"})

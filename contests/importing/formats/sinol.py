@@ -9,10 +9,10 @@ from contests.importing.formats import plain
 from contests.importing.formats.limits import by_family, family_called, note_default_time, use_largest
 from contests.importing.formats.problem import Checking, Files, Group, Limits, Problem, Solution, Test, whole_shares
 from contests.importing.formats.programs import HEADERS, compare_by_lines, family_of, headers_beside
-from contests.importing.formats.source import Source, Unconvertible, beginning, listed, mapping, natural, number, sequence
+from contests.importing.formats.source import Source, Unconvertible, beginning, mapping, natural, number, sequence
 from contests.importing.formats.statements import language_code, statement
 from runners.agent.packages.features import BLANK_LINES
-from runners.agent.rules.findings import warning
+from runners.agent.rules.findings import listed, warning
 
 Settings = dict[str, Any]
 

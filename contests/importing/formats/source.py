@@ -14,7 +14,6 @@ from contests.importing.formats.cleaning import with_unix_line_ends
 from contests.importing.formats.mistakes import Mistake
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_ENTRIES
-from runners.agent.rules.findings import listed as listed  # noqa: PLC0414 - the importers take it from here
 from runners.agent.rules.findings import warning
 from runners.agent.rules.yaml_documents import parse_yaml
 from runners.agent.text import unicode_encoding

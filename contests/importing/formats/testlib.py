@@ -6,8 +6,9 @@ from pathlib import Path
 from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Checking, Problem
 from contests.importing.formats.programs import INCLUDES_TESTLIB, SHIPPED, compare_by_lines, mentions, shipped
-from contests.importing.formats.source import Source, Unconvertible, listed
+from contests.importing.formats.source import Source, Unconvertible
 from runners.agent.packages.features import BLANK_LINES
+from runners.agent.rules.findings import listed
 
 WORDS = ("case_sensitive",)
 EXACT = ("case_sensitive", "space_change_sensitive")

@@ -14,21 +14,13 @@ from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Files, Group, Problem, Solution, Test
 from contests.importing.formats.programs import HEADERS, family_of, mentions
 from contests.importing.formats.recipes import Recipe
-from contests.importing.formats.source import (
-    Source,
-    Unconvertible,
-    beginning,
-    limit,
-    listed,
-    mapping,
-    number,
-    sequence,
-)
+from contests.importing.formats.source import Source, Unconvertible, beginning, limit, mapping, number, sequence
 from contests.importing.formats.statements import named_statements, statement
 from contests.importing.formats.tps_generating import LISTER, SCRIPT, planned_tests
 from contests.importing.formats.writer import MIB
 from contests.problems.naming_tests import safe_name
 from runners.agent.packages.features import CMS_ANSWER_NAMES, EVAL_MACRO
+from runners.agent.rules.findings import listed
 
 NOT_GENERATED = "Run `tps gen`, and drop the task with its folder tests."
 KEYS = frozenset(

@@ -8,10 +8,11 @@ from functools import cache
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import Format, plain
-from contests.importing.formats.source import beginning, listed
+from contests.importing.formats.source import beginning
 from contests.importing.problems.places import Place
 from contests.problems.packages import identity
 from runners.agent.packages.facts import digest_of_file
+from runners.agent.rules.findings import listed
 
 Sizes = frozenset[tuple[int, int]]
 """Of the input and the answer of each test."""

@@ -13,7 +13,7 @@ from contests.importing.formats.documents import SOLUTION_HEADING, holds_only_st
 from contests.importing.formats.evidence import may_solve
 from contests.importing.formats.pairs import say_the_same
 from contests.importing.formats.programs import HEADERS, family_of
-from contests.importing.formats.source import beginning, listed
+from contests.importing.formats.source import beginning
 from contests.importing.formats.stated_limits import MEMLIMIT
 from contests.importing.formats.statements import (
     PICTURES,
@@ -34,7 +34,7 @@ from contests.importing.problems.places import Place, Workspace, by_name
 from contests.importing.problems.unpacking import target_within
 from runners.agent.packages.icpc.domjudge import INI
 from runners.agent.packages.icpc.limits import TIMELIMIT
-from runners.agent.rules.findings import choice, warning
+from runners.agent.rules.findings import choice, listed, warning
 
 STRAY_CHECKER = "These look like its checker or grader, but lie outside its folder and are not used"
 NOT_JOINED = "The files beside its tests are not used, since these folders look like other problems"

@@ -10,13 +10,12 @@ from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import format_of
 from contests.importing.formats.plain import TEST_FOLDER
-from contests.importing.formats.source import listed
 from contests.importing.formats.statements import SECRET_TEXT
 from contests.importing.problems.unpacking import is_ignored, target_within
 from contests.problems.statements.converter.expansion import without_comments
 from contests.problems.statements.converter.source import PICTURE_ENDINGS, Source
 from contests.problems.statements.sources import MAX_FILE_MB, MAX_TEXT_KB, SECRET, texts_in
-from runners.agent.rules.findings import warning
+from runners.agent.rules.findings import listed, warning
 
 MAX_SHARED_FILES = 200
 """For one problem. An olympiad has a file of headings for each language."""

@@ -8,8 +8,9 @@ from pathlib import Path, PurePosixPath
 from contests.importing.formats import format_of
 from contests.importing.formats.includes import included_names
 from contests.importing.formats.programs import HEADERS
-from contests.importing.formats.source import BEGINNING_BYTES, MAX_TEXT_MB, files_below, listed
+from contests.importing.formats.source import BEGINNING_BYTES, MAX_TEXT_MB, files_below
 from contests.importing.problems.unpacking import is_ignored, target_within
+from runners.agent.rules.findings import listed
 
 SOURCES = frozenset({*HEADERS, ".c", ".cc", ".cpp", ".cxx"})
 MAX_READ = 500

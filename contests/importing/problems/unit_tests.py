@@ -10,7 +10,7 @@ from pathlib import Path, PurePosixPath
 import msgspec
 
 from contests.importing.formats import Format
-from contests.importing.formats.source import Unconvertible, files_below, listed, natural
+from contests.importing.formats.source import Unconvertible, files_below, natural
 from contests.importing.formats.unit_tests.layout import LAYOUT_FILE, Layout, Role, is_role_folder, is_test_file, layout_among, role_by_name
 from contests.importing.formats.unit_tests.modules import Modules, text_of
 from contests.importing.formats.unit_tests.roles import Exercise, Row
@@ -19,7 +19,7 @@ from contests.importing.problems.unpacking import target_within
 from contests.problems.packages import GENERIC_NAME
 from contests.submissions.sources import MAX_FILES
 from judging.json_documents import read_object
-from runners.agent.rules.findings import warning
+from runners.agent.rules.findings import listed, warning
 
 KIND_OF_TESTS = "unit|hidden|private|secret|public|visible"
 TEST_FOLDER = re.compile(rf"(?i)(?:(?:{KIND_OF_TESTS})[-_]?)?tests?(?:[-_](?:{KIND_OF_TESTS}))?")

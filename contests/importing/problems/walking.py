@@ -12,7 +12,7 @@ from contests.importing.formats.documents import holds_only_statement
 from contests.importing.formats.fps_files import is_fps
 from contests.importing.formats.pairs import unknown_pairs
 from contests.importing.formats.programs import family_of
-from contests.importing.formats.source import beginning, files_below, listed
+from contests.importing.formats.source import beginning, files_below
 from contests.importing.formats.statements import SECRET_TEXT
 from contests.importing.problems.finished_zips import OTHER_ARCHIVES, finished_zips, holds_only_tests, unreadable_archives, zip_beside
 from contests.importing.problems.joining import is_for_teams
@@ -25,6 +25,7 @@ from contests.importing.problems.splitting import Part, foreign_folders, split
 from contests.importing.problems.unpacking import is_ignored, target_within
 from contests.problems.packages import identity
 from runners.agent.packages.tar_reader import is_tar_name, without_ending
+from runners.agent.rules.findings import listed
 
 MAX_PROBLEMS = 500
 """Of one drop. An online judge's export has hundreds, and a page can still list so many."""

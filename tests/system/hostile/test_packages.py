@@ -171,7 +171,7 @@ def test_problems_that_link_to_the_same_files_count_them_each(contest, monkeypat
     for number in range(10):
         files |= {f"task{number}/problem.yaml": OAK["problem.yaml"], f"task{number}/data/secret": Path("../../shared")}
 
-    outcomes = list(drop(contest, io.BytesIO(archive(files))))
+    outcomes = list(drop(contest, io.BytesIO(archive(files)), accept_guesses=True))
 
     assert outcomes[2].state == State.ADDED
     assert "more than the limit of 8 MB" in outcomes[9].reason
@@ -207,7 +207,7 @@ def test_the_statements_of_a_package_share_one_budget_and_english_comes_first(co
 def test_each_dropped_problem_costs_the_same_number_of_queries():
     def queries(count):
         contest = ActivityFactory(opens_at=timezone.now() + timedelta(days=1))
-        files = {name: text for number in range(count) for name, text in under(f"task{number}", problem(f"Task {number}")).items()}
+        files = {name: text for number in range(count) for name, text in under(f"task{number}", problem(f"{count}.{number}")).items()}
         with CaptureQueriesContext(connection) as captured:
             assert [outcome.state for outcome in drop(contest, io.BytesIO(zip_file(files)))] == [State.ADDED] * count
         return len(captured)

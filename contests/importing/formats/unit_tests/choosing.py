@@ -8,7 +8,7 @@ from contextlib import suppress
 from itertools import chain
 from pathlib import Path
 
-from contests.importing.formats.source import Source, Unconvertible, listed
+from contests.importing.formats.source import Source, Unconvertible
 from contests.importing.formats.unit_tests.collecting import (
     UnitTest,
     is_never_collected,
@@ -19,6 +19,7 @@ from contests.importing.formats.unit_tests.collecting import (
 )
 from contests.importing.formats.unit_tests.layout import SOLUTION_WORD, Layout, has_role, is_test_file, lies_apart
 from contests.importing.formats.unit_tests.modules import Import, Modules, last_name, text_of
+from runners.agent.rules.findings import listed
 
 MAX_WEIGHT = 1e9
 MAX_NAMED = 100

@@ -9,8 +9,9 @@ from pathlib import Path
 
 import msgspec
 
-from contests.importing.formats.source import Unconvertible, listed
+from contests.importing.formats.source import Unconvertible
 from contests.importing.formats.unit_tests.modules import Modules, text_of
+from runners.agent.rules.findings import listed
 
 LAYOUT_FILE = "assize-unit-tests.json"
 HIDDEN_TESTS = "Hidden tests"

@@ -10,7 +10,7 @@ from contests.importing.formats.account import JURY_WORD, has_judging_code, is_l
 from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Files, Group, Problem, Test
 from contests.importing.formats.programs import shipped
-from contests.importing.formats.source import Source, Unconvertible, beginning, files_below, listed
+from contests.importing.formats.source import Source, Unconvertible, beginning, files_below
 from contests.importing.formats.statements import SECRET_HEADING, named_statements, statement
 from contests.importing.formats.unit_tests.choosing import chosen_tests, code_of_tests, hidden_tests, tested_names, warn_of_differences
 from contests.importing.formats.unit_tests.collecting import UnitTest
@@ -20,6 +20,7 @@ from contests.importing.formats.unit_tests.modules import Import, Modules, strin
 from contests.importing.formats.unit_tests.roles import Exercise
 from contests.problems.naming_tests import names_of_unit_tests, safe_name
 from runners.agent.packages.features import TEST_NAMES
+from runners.agent.rules.findings import listed
 
 USUAL_SECONDS = 5
 MAX_INCLUDED = 200

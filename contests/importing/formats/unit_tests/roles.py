@@ -7,11 +7,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-from contests.importing.formats.source import Unconvertible, listed
+from contests.importing.formats.source import Unconvertible
 from contests.importing.formats.unit_tests.choosing import code_of_tests, hidden_tests
 from contests.importing.formats.unit_tests.layout import HIDDEN_TESTS, Hidden, Layout, Role, is_test_file, lies_apart, role_by_name
 from contests.importing.formats.unit_tests.modules import text_of
 from contests.importing.formats.unit_tests.reach import Reach
+from runners.agent.rules.findings import listed
 
 TO_DO = re.compile(r"TODO|FIXME|(?i:your code)")
 MAX_ROWS_OF_FOLDER = 20
