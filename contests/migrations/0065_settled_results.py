@@ -31,7 +31,7 @@ FROM contests_assignment a
     JOIN judging_submission s ON s.lane_id = l.id AND s.author IS NOT NULL
     LEFT JOIN LATERAL (
         SELECT b.state, b.settled_at FROM judging_rejudgingitem i JOIN judging_rejudging b ON b.id = i.rejudging_id
-        WHERE i.submission_id = s.id ORDER BY b.created_at DESC LIMIT 1) newest ON true
+        WHERE i.submission_id = s.id AND i.note <> 'another rejudging has it' ORDER BY b.created_at DESC LIMIT 1) newest ON true
 WHERE final.at >= s.created_at
     -- A Discard answers only the changes that came before it.
     OR newest.state IN ('cancelling', 'cancelled') AND newest.settled_at >= greatest(present.created_at, configured.at)

@@ -10,7 +10,7 @@ from django.db.models import Exists, OuterRef
 from contests.models import Assignment
 from contests.models.problems import PyPyByDefault
 from contests.problems import trials
-from judging.models import PromiseState, Result, Verification, VerificationItem, present_version
+from judging.models import PromiseState, Result, Verification, VerificationItem, VerificationState, present_version
 from judging.transactions import one_read, one_transaction
 from judging.verification.expected import fallback_language, must_pass, tries_both_pythons
 from judging.verification.languages import declared_languages, runners_for
@@ -31,11 +31,12 @@ def settle_default_pythons() -> None:
         tried = Assignment.objects.filter(Exists(active.filter(version__problem=OuterRef("problem"))))
         assignments = list(tried.select_related("lane", "pypy_by_default"))
     for assignment in assignments:
-        with one_transaction():
-            _settle(assignment)
+        settle_default_python(assignment)
 
 
-def _settle(assignment: Assignment) -> None:
+@one_transaction()
+def settle_default_python(assignment: Assignment) -> None:
+    """Store the default that the problem's trial has shown, if it may still change."""
     version = present_version(assignment)
     if version is None:
         return
@@ -78,13 +79,18 @@ def _may_need_pypy(assignment: Assignment) -> bool:
 
     A submission keeps its language, so one that waits for this very trial must not get the slower Python.
     """
-    version = present_version(assignment) if assignment.lane.hold else None
+    is_tried = Verification.objects.filter(version__problem=assignment.problem_id, state=VerificationState.WORKING)
+    version = present_version(assignment) if assignment.lane.hold or is_tried.exists() else None
     if version is None:
         return False
     trial, measurement = trials.latest(assignment, version.verifications.select_related("lane"))
     batch = trial or measurement
-    items = batch.items.all() if batch else ()
-    for_pypy = [item for item in items if must_pass(item.promise) and fallback_language(item.promise)]
+    if batch is None or _is_fixed(assignment, batch):
+        return False
+    for_pypy = [item for item in batch.items.all() if must_pass(item.promise) and fallback_language(item.promise)]
+    # Another contest's trial has shown it, and this problem's default follows in a moment.
+    if any(item.first_job and item.passed_in == [PYPY] for item in for_pypy):
+        return True
     undecided = [item for item in for_pypy if trial is None or item.state in (PromiseState.WAITING, PromiseState.SENT)]
     return bool(undecided) and PYPY in declared_languages(runners_for(assignment.problem, assignment.lane.pools))
 

@@ -13,6 +13,7 @@ from contests.models.problems import CheckedWarnings
 from contests.problems import trials
 from contests.problems.default_python import failing_by_default
 from contests.problems.review import (
+    findings_of_broken,
     findings_of_trial,
     findings_on,
     is_checked,
@@ -23,6 +24,7 @@ from contests.problems.same_judging import versions_alike
 from contests.problems.statements import Statement, statement_of
 from judging import verification
 from judging.models import (
+    Hold,
     ProblemVersion,
     Result,
     Verification,
@@ -52,6 +54,8 @@ class Review:
     """The last run of the jury's solutions to find a time limit."""
     items: Sequence[VerificationItem]
     """Of the trial, or else of the measurement."""
+    earlier_items: Sequence[VerificationItem]
+    """Of the trial before, which had other limits."""
     alike: Collection[UUID]
     """The versions that judge as `version` does."""
     checked: Collection[str]
@@ -60,10 +64,14 @@ class Review:
     @cached_property
     def findings(self) -> list[Finding]:
         """Return the warnings and the notes, whether they were answered or not."""
+        return [replace(one, gravity="note") if self._is_left_to_trial(one) else one for one in self._as_found]
+
+    @cached_property
+    def _as_found(self) -> list[Finding]:
         if self.version is None:
             return []
         found = [*findings_on(self.version, self.task), *findings_of_trial(self.items), *failing_by_default(self.task, self.items)]
-        return [replace(one, gravity="note") if self._is_left_to_trial(one) else one for one in found]
+        return found + self._of_earlier_trial()
 
     @cached_property
     def grave_findings(self) -> list[Finding]:
@@ -112,11 +120,26 @@ class Review:
         wrong = items.filter(name__startswith=wrong_programs.PREFIX)
         return items.exclude(id__in=wrong).exists() or results.exclude(job__in=wrong.values("job")).exists()
 
+    @property
+    def unproven(self) -> list[Finding]:
+        """Return the unanswered warnings that only wait for a solution to disprove them."""
+        left = [one for one in self._as_found if one.effect is Effect.HOLDS_UNTIL_ACCEPTED]
+        unanswered = [one for one in left if not is_checked(one, self.checked)]
+        return [] if not unanswered or self._has_accepted else unanswered
+
+    def _of_earlier_trial(self) -> list[Finding]:
+        """Other limits do not correct a wrong answer. So that doubt stays until the solution was tried again."""
+        tried_again = {item.name for item in self.items if not is_open(item)}
+        left = [item for item in self.earlier_items if item.name not in tried_again]
+        return findings_of_broken([item for item in left if item.found != Verdict.TIME_LIMIT])
+
     def _is_left_to_trial(self, finding: Finding) -> bool:
         """Return True for a warning that an accepted solution has disproved, or is about to."""
         if finding.effect is not Effect.HOLDS_UNTIL_ACCEPTED:
             return False
-        return any(map(may_be_correct, self.awaited)) or self._has_accepted
+        # The hold says so if no runner can do that trial.
+        is_being_tried = any(map(may_be_correct, self.awaited)) and self.task.lane.hold != Hold.DOUBT
+        return is_being_tried or self._has_accepted
 
     @cached_property
     def _has_accepted(self) -> bool:
@@ -153,7 +176,9 @@ def reviews_of(assignments: Iterable[Assignment]) -> list[Review]:
     for task in tasks:
         version = versions.get(task.id)
         own = alike[version.id] if version else set()
-        trial, measurement = trials.latest(task, (batch for batch in batches if batch.version_id in own))
+        of_version = [batch for batch in batches if batch.version_id in own]
+        trial, measurement = trials.latest(task, of_version)
+        earlier = trials.earlier(task, of_version)
         newest = trial or measurement
         review = Review(
             task=task,
@@ -164,6 +189,7 @@ def reviews_of(assignments: Iterable[Assignment]) -> list[Review]:
             tally=tallies[trial.id] if trial and tallies[trial.id].total else None,
             measurement=measurement,
             items=items[newest.id] if newest else (),
+            earlier_items=items[earlier.id] if earlier else (),
             alike=own,
             checked=checked.get(task.id, ()),
         )

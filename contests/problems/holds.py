@@ -17,6 +17,7 @@ from config.shared.atomic import after_commit
 from contests.matters import Trouble
 from contests.models import Activity, Assignment
 from contests.problems import trials
+from contests.problems.default_python import settle_default_python
 from contests.problems.doubts import Review, review_of, reviews_of
 from contests.problems.review import mark_checked, may_be_correct
 from judging import queue
@@ -27,8 +28,10 @@ from judging.health.why_waiting import HOLDS
 from judging.models import Hold, Job
 from judging.models.facts import lacks_tests
 from judging.queue.batches import each_safely
-from judging.rules.states import JobState, Priority
+from judging.rules.states import OPEN, JobState, Priority
 from judging.transactions import one_read
+from judging.verification import NothingPromised, PackageUnfit, VerificationBusy
+from judging.verification.start import LIVE
 from runners.agent.rules.findings import Finding
 
 WAITED_FOR = "teams' submissions wait for this trial"
@@ -74,15 +77,20 @@ def _review(lane: UUID, *, may_begin_trial: bool) -> bool:
         # To open a package can take long, so a team's request leaves that to the sweep.
         if not may_begin_trial:
             return False
-        trials.prove(review.task, by="system")
+        # A fault of the storage passes, so it ends this look and not the hold.
+        with suppress(PackageUnfit, NothingPromised, VerificationBusy):
+            trials.begin_missing(review.task, by="system")
         review = review_of(assignment)
 
     if review.doubts:
         queue.keep_hold(lane, Hold.DOUBT)
     elif _waits_for_trial(review, first):
         queue.keep_hold(lane, Hold.TRIAL)
-        _put_first(review, priority=first.priority)
+        _put_first(review, before=first)
+    elif review.unproven:
+        queue.keep_hold(lane, Hold.DOUBT)
     elif review.version:
+        settle_default_python(review.task)
         queue.end_hold(lane, version=review.version.id, config=review.task.lane.config)
     return True
 
@@ -98,19 +106,26 @@ def _waits_for_trial(review: Review, first: Job) -> bool:
     """Return True while the trial is unfinished, unless runners can judge the team but not the trial."""
     if review.version and lacks_tests(review.version):
         return True
-    follows_limit = review.statement.needs_limit and trials.can_be_tried(review.statement)
-    if not review.awaited and not follows_limit:
+    if _lacks_trial(review):
+        # Another contest's trial of this version must end first.
+        of_others = Job.objects.filter(lane__verification__version=review.version, lane__verification__state__in=LIVE)
+        jobs = list(of_others.filter(state__in=OPEN).values_list("id", flat=True))
+        is_pending = bool(jobs)
+    else:
+        jobs = [item.job for item in review.awaited if item.job]
+        if len(jobs) < len(review.awaited):
+            return True
+        follows_limit = review.statement.needs_limit and trials.can_be_tried(review.statement)
+        is_pending = bool(jobs) or follows_limit
+    if not is_pending:
         return False
-    jobs = [item.job for item in review.awaited if item.job]
-    if len(jobs) < len(review.awaited):
-        return True
     # One statement, so that a runner that comes or goes meanwhile counts for all or for none.
     stopped = obstacles_of([first.id, *jobs])
     is_team_stopped = not HOLDS.issuperset(stopped.get(first.id, ()))
     return is_team_stopped or any(job not in stopped for job in jobs)
 
 
-def _put_first(review: Review, *, priority: int) -> None:
+def _put_first(review: Review, *, before: Job) -> None:
     """Give the awaited jobs the class of the teams' own, so that other work cannot starve them."""
     sent = [item for item in review.awaited if item.job]
     stopped = obstacles_of([item.job for item in sent if item.job])
@@ -118,10 +133,12 @@ def _put_first(review: Review, *, priority: int) -> None:
     # One accepted solution is enough, so the others do not go before the teams.
     spare = [item for item in sent if may_be_correct(item)][1:]
     first = Job.objects.filter(id__in=[item.job for item in sent if item.job and item not in spare])
-    behind = first.filter(state=JobState.QUEUED, priority__gt=priority)
-    for job in behind.values_list("id", flat=True):
-        with suppress(JobStateWrong):
-            queue.prioritise(job, Priority(priority), by="system", reason=WAITED_FOR)
+    for job in first.filter(state=JobState.QUEUED):
+        # A job keeps its place, and a trial puts some of its jobs far back. Only a better class helps those.
+        priority = before.priority if job.place < before.place else max(before.priority - 1, Priority.URGENT)
+        if priority < job.priority:
+            with suppress(JobStateWrong):
+                queue.prioritise(job.id, Priority(priority), by="system", reason=WAITED_FOR)
 
 
 def in_brief(review: Review) -> str:

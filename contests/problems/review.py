@@ -84,9 +84,15 @@ def _on_impossible_limits(statement: Statement) -> list[Finding]:
 
 def findings_of_trial(items: Sequence[VerificationItem]) -> list[Finding]:
     """Return what a trial has shown so far."""
-    found = [_finding_of_broken(item) for item in items if item.state == PromiseState.BROKEN]
+    found = findings_of_broken(items)
     if not any(is_open(item) and may_be_correct(item) for item in items):
-        found += _on_unproven_tests(items)
+        found += [_rated(one, None) for one in _on_unproven_tests(items)]
+    return found
+
+
+def findings_of_broken(items: Iterable[VerificationItem]) -> list[Finding]:
+    """Return what those programs show that did not fare as expected."""
+    found = [_finding_of_broken(item) for item in items if item.state == PromiseState.BROKEN]
     return [_rated(one, None) for one in found if one]
 
 

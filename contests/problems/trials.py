@@ -94,8 +94,10 @@ WITHOUT_SOLUTIONS = Proposal(
 
 def begin(task: Assignment, version: ProblemVersion, *, by: str) -> None:
     """Have the solutions judged as the teams' programs will be. Raises as `verification.begin` does."""
-    _stop(task, version.verifications.filter(reason=MEASURING), by=by)
     reason = f"To check the problem for “{task.round.activity.title}”"
+    # A trial under earlier limits says too little now, and would keep this one from beginning.
+    with_other_limits = version.verifications.filter(reason=reason).exclude(lane__config=task.lane.config)
+    _stop(task, version.verifications.filter(reason=MEASURING) | with_other_limits, by=by)
     verification.begin(version.id, by=by, wanted=_wanted(task, version, reason, task.lane.config))
 
 
@@ -110,6 +112,13 @@ def _has_checker(statement: Statement) -> bool:
 
 
 def prove(assignment: Assignment, *, by: str) -> None:
+    """Do what `begin_missing` does, for a caller that has saved a change already."""
+    # After a refusal the list offers the button that tries the solutions, and that button tells the reason.
+    with suppress(Refusal):
+        begin_missing(assignment, by=by)
+
+
+def begin_missing(assignment: Assignment, *, by: str) -> None:
     """Have a new version tried once it has all its tests, or measured if it needs a time limit. It ends the trials of older ones."""
     version = present_version(assignment)
     if version is None:
@@ -119,12 +128,10 @@ def prove(assignment: Assignment, *, by: str) -> None:
     if lacks_tests(version) or not can_be_tried(statement):
         return
     trial, measurement = latest(assignment, version.verifications.select_related("lane"))
-    # After a refusal the list offers the button that tries the solutions, and that button tells the reason.
-    with suppress(Refusal):
-        if statement.needs_limit and measurement is None:
-            measure(assignment, version, by=by)
-        elif not statement.needs_limit and trial is None:
-            begin(assignment, version, by=by)
+    if statement.needs_limit and measurement is None:
+        measure(assignment, version, by=by)
+    elif not statement.needs_limit and trial is None:
+        begin(assignment, version, by=by)
 
 
 @task(Queue.IMPORTS)
@@ -182,6 +189,12 @@ def latest(task: Assignment, batches: Iterable[Verification]) -> tuple[Verificat
     own = [batch for batch in batches if set(batch.lane.pools) == set(task.lane.pools)]
     trial = next((batch for batch in own if _limits(batch.lane.config) == _limits(task.lane.config)), None)
     return trial, next((batch for batch in own if batch.reason == MEASURING), None)
+
+
+def earlier(task: Assignment, batches: Iterable[Verification]) -> Verification | None:
+    """Return the newest trial in this contest's pools that had other limits."""
+    own = [batch for batch in batches if set(batch.lane.pools) == set(task.lane.pools) and batch.reason != MEASURING]
+    return next((batch for batch in own if _limits(batch.lane.config) != _limits(task.lane.config)), None)
 
 
 def lately_active() -> QuerySet[Verification]:

@@ -1,5 +1,6 @@
 """Rejudge the verdicts that a change has made outdated, on hold. The jury only applies or discards the result."""
 
+from contextlib import suppress
 from datetime import timedelta
 from uuid import UUID
 
@@ -9,13 +10,15 @@ from django.db.models import Exists, OuterRef, QuerySet
 from config.shared.database import Clock, database_now
 from contests.access import ended_now
 from contests.models import Assignment, ChangedLane
+from contests.problems import trials
 from contests.problems.earlier_code import unequal_code_warnings, what_changed
 from contests.problems.outdated import Present, awaiting_rejudge, unanswered_of
 from contests.problems.same_judging import with_other_tests
 from contests.submissions.outdated_rejudgings import left_outdated_by
 from judging import rejudging
+from judging.errors import StorageUnavailable
 from judging.health.unequal_judges import declared_judges
-from judging.models import Job, Lane, Rejudging, RejudgingItem, Submission, present_version
+from judging.models import Job, Lane, Rejudging, RejudgingItem, Submission, Verification, present_version
 from judging.models.carried import IS_REJUDGED
 from judging.models.facts import lacks_tests
 from judging.queue.batches import each_safely
@@ -23,6 +26,7 @@ from judging.queue.carry_over import at_replaced_version, carry_over_lane
 from judging.rejudging.start import LIVE, ONE_AT_A_TIME
 from judging.rules.states import JobState
 from judging.transactions import joint_transaction, one_read
+from judging.verification import NothingPromised, PackageUnfit, VerificationBusy
 
 MOST_LANES = 20
 WHILE_JUDGING = timedelta(seconds=2)
@@ -74,6 +78,7 @@ def _rejudge(lane: UUID) -> timedelta | None:
     if any(unequal_code_warnings(Lane.objects.filter(id=lane))):
         return WHILE_UNANSWERED
 
+    is_tried = _try_again(assignment)
     present = {lane: version}
     waiting = at_replaced_version().filter(lane=lane).order_by().values_list("version", flat=True).distinct()
     if not lacks_tests(version) and with_other_tests({one: (one, version.id) for one in waiting}):
@@ -83,8 +88,20 @@ def _rejudge(lane: UUID) -> timedelta | None:
     _begin_or_join(assignment, present)
     if has_running_job:
         return WHILE_JUDGING
-    is_open = lacks_tests(version) or _on_hold(lane).exists() or unanswered_of(of_teams, present)
+    is_open = lacks_tests(version) or not is_tried or _on_hold(lane).exists() or unanswered_of(of_teams, present)
     return WHILE_UNANSWERED if is_open else None
+
+
+def _try_again(assignment: Assignment) -> bool:
+    """Repeat the trial that the change has outdated. Return False if another one must end first."""
+    if not Verification.objects.filter(version__problem=assignment.problem_id).exists():
+        return True
+    try:
+        with suppress(PackageUnfit, NothingPromised):
+            trials.begin_missing(assignment, by="system")
+    except (VerificationBusy, StorageUnavailable):
+        return False
+    return True
 
 
 def _on_hold(lane: UUID) -> QuerySet[Rejudging]:

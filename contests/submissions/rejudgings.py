@@ -5,7 +5,8 @@ from django.db.models import Q, QuerySet
 from contests.models import Activity
 from contests.problems.kept_verdicts import keep_verdicts
 from judging import rejudging
-from judging.models import Rejudging, RejudgingItem, RejudgingState, Submission
+from judging.models import ItemState, Rejudging, RejudgingItem, RejudgingState, Submission
+from judging.rejudging.start import CANCELLED
 from judging.transactions import joint_transaction
 
 
@@ -20,4 +21,6 @@ def discard(batch: Rejudging, *, by: str) -> None:
     """End a rejudging, as the jury's answer that the old verdicts stand. Raises as `rejudging.cancel` does."""
     with joint_transaction():
         rejudging.cancel(batch.id, by=by)
-        keep_verdicts(Submission.objects.filter(id__in=batch.items.values("submission")))
+        # It answers nothing for a submission that it left to another rejudging.
+        own = batch.items.filter(Q(state=ItemState.OPENED) | Q(note=CANCELLED))
+        keep_verdicts(Submission.objects.filter(id__in=own.values("submission")))

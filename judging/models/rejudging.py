@@ -54,7 +54,7 @@ class Rejudging(models.Model):
     repeats = models.PositiveSmallIntegerField(default=1)
     whole_lanes = ArrayField(models.UUIDField(), default=list, db_default=[], editable=False)
     gives_way = models.BooleanField(default=False, db_default=False, editable=False)
-    """True if it began by itself after a change. It ends when an operator rejudges one of its submissions."""
+    """True if it began by itself after a change. It ends when an operator rejudges all its submissions."""
     state = models.CharField(max_length=10, choices=RejudgingState.choices, default=RejudgingState.WORKING)
     created_at = models.DateTimeField(db_default=Now())
     settled_at = models.DateTimeField(null=True)

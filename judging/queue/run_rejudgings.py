@@ -112,6 +112,8 @@ def _close_if_whole(batch: Rejudging) -> None:
     left = RejudgingItem.objects.filter(rejudging=OuterRef("id"), state=ItemState.WAITING)
     state = RejudgingState.OPEN if batch.aside else RejudgingState.DONE
     with one_transaction():
+        # A statement that waits for this lock would not see the items that joined meanwhile.
+        Rejudging.objects.select_for_update(no_key=True).get(id=batch.id)
         Rejudging.objects.filter(~Exists(left), id=batch.id, state=RejudgingState.WORKING).update(state=state)
 
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from uuid import UUID
 
 from django.db import connection
-from django.db.models import Exists, Func, Max, OuterRef
+from django.db.models import Exists, Func, Max, OuterRef, Q
 from django.db.models.expressions import RawSQL
 
 from judging.errors import Refusal
@@ -70,7 +70,9 @@ def preview(submissions: Sequence[UUID]) -> Preview:
     # A new attempt follows one that an outside judge has, as it follows a running one.
     doing = {(each, JobState.RUNNING if admitted else state) for each, state, admitted in seen}
     states = Counter(state for _, state in doing)
-    return Preview(len(submissions), states[JobState.QUEUED], states[JobState.RUNNING], gone, len(_elsewhere(submissions)))
+    ending = {batch.id for batch in _giving_way(submissions)}
+    elsewhere = sum(other not in ending for other in _elsewhere(submissions).values())
+    return Preview(len(submissions), states[JobState.QUEUED], states[JobState.RUNNING], gone, elsewhere)
 
 
 def begin(submissions: Sequence[UUID], *, by: str, wanted: Wanted, whole: bool = False) -> UUID:
@@ -87,7 +89,8 @@ def begin(submissions: Sequence[UUID], *, by: str, wanted: Wanted, whole: bool =
     with one_transaction():
         with connection.cursor() as cursor:
             cursor.execute(ONE_AT_A_TIME)
-        _end_those_that_give_way(submissions)
+        for other in _giving_way(submissions):
+            stop(other, by="system")
         elsewhere = _elsewhere(submissions)
         if whole and elsewhere:
             others = ", ".join(sorted(map(str, set(elsewhere.values()))))
@@ -129,10 +132,12 @@ def join(rejudging: UUID, submissions: Sequence[UUID]) -> None:
             Rejudging.objects.filter(id=batch.id).update(state=RejudgingState.WORKING)
 
 
-def _end_those_that_give_way(submissions: Sequence[UUID]) -> None:
-    items = RejudgingItem.objects.filter(submission__in=_among(submissions)).exclude(state=ItemState.SKIPPED)
-    for batch in Rejudging.objects.filter(id__in=items.values("rejudging"), gives_way=True, state__in=LIVE):
-        stop(batch, by="system")
+def _giving_way(submissions: Sequence[UUID]) -> list[Rejudging]:
+    """Return the rejudgings that began by themselves, and have no submission but these."""
+    items = RejudgingItem.objects.filter(rejudging=OuterRef("id"), submission__deleted_at=None).exclude(state=ItemState.SKIPPED)
+    is_chosen = Q(submission__in=_among(submissions))
+    live = Rejudging.objects.filter(gives_way=True, state__in=LIVE)
+    return list(live.filter(Exists(items.filter(is_chosen)), ~Exists(items.exclude(is_chosen))))
 
 
 def stop(batch: Rejudging, *, by: str) -> None:
@@ -171,4 +176,4 @@ def _among(submissions: Sequence[UUID]) -> RawSQL:
 def _elsewhere(submissions: Sequence[UUID]) -> dict[UUID, UUID]:
     """Return those that another live rejudging has, each with that rejudging."""
     live = RejudgingItem.objects.filter(submission__in=_among(submissions), rejudging__state__in=LIVE).exclude(state=ItemState.SKIPPED)
-    return dict(live.filter(rejudging__gives_way=False).values_list("submission", "rejudging"))
+    return dict(live.values_list("submission", "rejudging"))

@@ -16,7 +16,8 @@ _NEEDS_CPYTHON = re.compile(
     """,
     re.MULTILINE | re.VERBOSE,
 )
-_UNION_IN_SIGNATURE = re.compile(rb"^[ \t]*def .{1,200}?\| ?None\b", re.MULTILINE)
+_UNION_IN_SIGNATURE = re.compile(rb"^[ \t]*def .{1,200}?\| ?(?:None|int|float|str|bool|list|tuple|dict|set)\b", re.MULTILINE)
+_NEWER_FUNCTIONS = {b"itertools": (b"pairwise", b"batched"), b"math": (b"cbrt", b"exp2", b"sumprod")}
 _LAZY_ANNOTATIONS = b"from __future__ import annotations"
 
 
@@ -24,4 +25,10 @@ def needs_cpython(source: bytes) -> bool:
     """Return True if a source uses what Debian 12's PyPy lacks: compiled libraries, and the additions since Python 3.10."""
     if _LAZY_ANNOTATIONS not in source and _UNION_IN_SIGNATURE.search(source):
         return True
-    return _NEEDS_CPYTHON.search(source) is not None
+    return _NEEDS_CPYTHON.search(source) is not None or _calls_newer_function(source)
+
+
+def _calls_newer_function(source: bytes) -> bool:
+    """`import *` brings a function without naming it."""
+    imported = [names for module, names in _NEWER_FUNCTIONS.items() if b"from %s import *" % module in source]
+    return any(name + b"(" in source and b"def " + name not in source for names in imported for name in names)

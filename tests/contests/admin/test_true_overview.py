@@ -47,8 +47,8 @@ def test_a_replaced_package_needs_attention_until_it_is_rejudged(cup, client):
 
     rejudging.cancel(Rejudging.objects.get(aside=True).id, by="system")
 
-    for page in (OVERVIEW, f"/admin/contests/activity/{Activity.objects.get().id}/publish/"):
-        assert "Still with an earlier verdict: 1 submission." in words(client.get(page))
+    assert "Still with an earlier verdict: 1 submission." in words(client.get(OVERVIEW))
+    assert "Not settled: 1 result of A" in words(client.get(f"/admin/contests/activity/{Activity.objects.get().id}/publish/"))
 
 
 @pytest.mark.exhaustive

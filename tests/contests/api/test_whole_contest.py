@@ -257,6 +257,7 @@ def test_a_problem_without_a_time_limit_is_named_and_gets_one(script):
 
 @pytest.mark.gate
 def test_warnings_are_checked_only_after_they_were_read(script):
+    upload(script, problem("Sum", "limits: {time_limit: 2}\nvalidator_flag: case_sensitive"), replaces="A")
     warnings = script.get(f"{ADDRESS}/problems/A").json()["warnings"]
 
     asked = post(script, f"{COURSE}/problems/A/check").json()

@@ -14,9 +14,10 @@ from contests import publishing
 from contests.errors import ResultsOpen
 from contests.models import Activity, Assignment, ChangedLane, ContestOptions, Override, Participant
 from contests.pools.routing import configure
-from judging import rejudging
+from judging import queue, rejudging
 from judging.models import Job, Rejudging, present_version
 from judging.queue import Report
+from judging.queue.exclude import exclude, include
 from judging.transactions import one_transaction
 from tests import factories
 from tests.support.grading import JURY, LAYOUTS, Teacher
@@ -153,6 +154,30 @@ def test_a_submission_that_waits_at_the_change_gets_the_new_tests_and_needs_no_r
 
     assert Job.objects.get(state="queued").version == present_version(teacher.problem)
     assert not Rejudging.objects.exists()
+
+
+def test_discarding_a_second_rejudging_answers_nothing_for_the_first(cup, teacher, corrected):
+    everything = list(cup.activity.submissions.values_list("id", flat=True))
+    wanted = rejudging.Wanted("New tests", aside=True)
+    _, twin = (rejudging.begin(everything, by="user:1", wanted=wanted) for _ in range(2))
+
+    teacher.answer("cancel", Rejudging.objects.get(id=twin))
+
+    assert teacher.points()["Otters"] == ""
+
+
+def test_an_outdated_verdict_that_counts_again_is_rejudged(cup, teacher):
+    judged(cup, cup.otters, 0)
+    sent = cup.activity.submissions.get().id
+    exclude(sent, by="user:1", reason="Copied.")
+    teacher.correct_tests()
+    teacher.wait()
+    assert not Rejudging.objects.exists()
+
+    include(sent, by="user:1", reason="It was not.")
+    queue.sweep()
+
+    assert Rejudging.objects.get().items.get().submission_id == sent
 
 
 def test_a_script_s_own_rejudging_takes_the_place_of_the_automatic_one(cup, teacher, corrected):

@@ -195,6 +195,8 @@ def test_a_trial_of_an_earlier_release_is_repeated_in_both_pythons(bench, client
         ("print(list(zip(a, b, strict=True)))", True),
         ("import math\nprint(math.cbrt(8))", True),
         ("import pandas as pd", True),
+        ("def f(x: int | float): pass", True),
+        ("from itertools import *\nprint(list(pairwise(a)))", True),
         ("batched = cbrt = 1\nprint(list(zip(a, b)))", False),
     ],
 )

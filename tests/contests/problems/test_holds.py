@@ -11,11 +11,13 @@ from django.utils import timezone
 
 from contests.importing.copying import copy_problems
 from contests.models import Assignment, ContestOptions
+from contests.problems.packages import set_time_limit
 from contests.situations.settled import Cause, settlement_of
 from contests.submissions.submit import submit
 from judging import queue
 from judging.models import Hold, Job, Verification, present_version
 from judging.queue import Report
+from judging.transactions import one_transaction
 from tests import factories
 from tests.support.dropping import archive, drop, drop_from_page, problem
 from tests.support.foreign_problems import ADD, pairs
@@ -222,6 +224,33 @@ def test_a_checker_that_accepts_garbage_holds_and_weak_tests_do_not(jury, cup, b
     tried(box, "Accepted", checkerTrial={"tests": 2, "rejects_garbled": True} | finding)
 
     assert (claim(box) is None) == is_held
+
+
+def test_another_time_limit_does_not_end_a_doubt_about_a_wrong_answer(jury, cup, box):
+    task = added(jury, cup, SOLVED | {"submissions/time_limit_exceeded/slow.cpp": "int main() { }"})
+    send(task)
+    tried(box, "Wrong answer")
+
+    with one_transaction():
+        set_time_limit(task, 5)
+    for _ in range(2):
+        queue.sweep()
+
+    assert state(jury) == ["waits for your answer"]
+    tried(box, "Accepted")
+    assert is_of_team(claim(box))
+
+
+def test_a_guess_that_no_runner_can_try_is_a_doubt(jury, cup):
+    task = added(jury, cup, FOLDER | {"solution.cpp": "int main() {}", "helper.py": "import pupil"})
+    send(task)
+    only_python = reference_runner("judge-1", languages=("python3",)).box
+    reference_runner("judge-2", languages=("cpp",), fault="Its disk is full.")
+
+    queue.sweep()
+
+    assert state(jury) == ["waits for your answer"]
+    assert not [held for held in iter(lambda: claim(only_python), None) if is_of_team(held)]
 
 
 def test_a_guess_is_no_doubt_once_a_solution_was_accepted(jury, cup, box):

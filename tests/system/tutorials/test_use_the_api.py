@@ -131,7 +131,7 @@ assert activities_partial_update.sync(slug, client=client, body=models.PatchedAc
 drop = upload("sum.zip")
 limits = models.PatchedProblemLimitsRequest(time_limit_seconds=5)
 assert activities_problems_partial_update.sync(slug, "A", client=client, body=limits).time_limit_seconds == 5
-assert confirmed(activities_problems_check_create, "A").warnings == []
+assert activities_problems_check_create.sync(slug, "A", client=client, body=models.ActRequest()).warnings == []
 assert "python3" in [language.id for language in activities_languages_list.sync(slug, client=client).languages]
 
 teams = models.NewTeamsRequest(teams=[models.NewTeamRequest(name="Otters")])
