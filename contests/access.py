@@ -335,6 +335,11 @@ def clock_start(contest: Timed) -> datetime:
     return window_of(contest).start or contest.created_at
 
 
+def is_revealed_early(contest: Timed, *, at: datetime) -> bool:
+    """Return True if the contest still runs, and its freeze is over."""
+    return contest.thaw_at is not None and contest.thaw_at <= at and not has_ended(contest, at=at)
+
+
 def is_frozen(contest: Timed, *, at: datetime, timetable: Timetable | None = None) -> bool:
     """Return True from the freeze on, until the results are shown. The end of the contest does not end the freeze.
 

@@ -21,6 +21,8 @@ from contests.situations.situation import Difference, State
 from contests.situations.terms import UsedTries, read_tries, teams_without_tries
 from judging.models import StoredFile
 
+SUPERSEDED = Effect("The published results are superseded by this. Publish them again afterwards.")
+
 
 @dataclass(frozen=True)
 class Trial:
@@ -69,6 +71,8 @@ class Trial:
         wording = Wording(self.before, self.after, neighbours, self.now, has_work=self.work.rules is not None)
         known = elsewhere.solutions_known(self.before, neighbours, now=self.now)
         added = [one for lane, one in self.after.problems.items() if lane not in self.before.problems]
+        teams = points.team_changes(found, ranking, self.after)
+        is_superseding = bool(teams) and self.after.contest.publications.filter(withdrawal=None).exists()
         return Effects(
             self.after.contest,
             sentences=[
@@ -76,8 +80,9 @@ class Trial:
                 *versions.new_samples(self.before, self.packages, after),
                 *known_solutions(self.after, known & ranking.counting_late),
                 *self.warnings,
+                *([SUPERSEDED] if is_superseding else []),
             ],
-            teams=points.team_changes(found, ranking, self.after),
+            teams=teams,
             new_titles={one.slug: one.problem.title for one in added},
         )
 

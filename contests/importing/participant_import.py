@@ -18,6 +18,7 @@ from django.db import IntegrityError
 
 from config.shared.accounts.passwords import generate, hash_generated
 from config.shared.confirmation import digest_of
+from config.shared.database import Clock
 from config.shared.limit import Limit, is_for_single_contests
 from config.shared.turns import take_turn
 from contests.accounts import logins, ownership, personal_codes
@@ -109,11 +110,34 @@ def check(activity: UUID, lines: list[Line], *, only: Limit | None = None, allow
             known_as = elsewhere.get(line.login, "this known account")
             line.note = f"uses {known_as} and its password" if line.joins else "takes part already, and stays as it is"
     _check_school_data(activity, lines, there)
+    _tell_what_stays(activity, [line for line in lines if line.login in there])
     _check_codes(activity, lines)
     _mark_second_accounts([line for line in lines if line.login not in known and not line.gets_code], only)
     _mark_registered([line for line in lines if line.login not in there], namesakes)
     if sum(bool(line.password) for line in lines) > MOST_PASSWORDS:
         lines[-1].faults.append(f"more than {MOST_PASSWORDS} passwords in one table: divide it")
+
+
+def _tell_what_stays(activity: UUID, lines: list[Line]) -> None:
+    """Name the stored values that a corrected list does not replace. These lines' teams take part already."""
+    if not lines:
+        return
+    teams = Participant.objects.filter(activity=activity, user__username__in=[line.login for line in lines])
+    stored = {team.user.username: team for team in teams.select_related("user")}
+    for line in lines:
+        line.takes_part = True
+        team = stored.get(line.login)
+        if team is None:
+            continue
+        compared = {
+            "name": (team.name, "" if line.name == line.login else line.name),
+            "affiliation": (team.affiliation, line.affiliation),
+            "seat": (team.seat, line.seat),
+            "group": (", ".join(sorted(team.groups)), ", ".join(sorted(line.groups))),
+        }
+        kept = [f"its {what} stays {old or 'empty'}" for what, (old, new) in compared.items() if new not in ("", old)]
+        if kept:
+            line.note += f". A list does not replace these, so {', and '.join(kept)}: change that on its own page"
 
 
 def _check_codes(activity: UUID, lines: list[Line]) -> None:
@@ -311,6 +335,9 @@ def add_teams(activity: UUID, lines: list[Line], accounts: Accounts) -> int:
     made = User.objects.bulk_create(new)
     users = {**accounts.known, **{account.username: account for account in made}}
     added = _place(activity, lines, users, accounts.generated)
+    if added > len(accounts.generated):
+        # These teams have their passwords already, and printing would replace them.
+        Activity.objects.filter(id=activity, sheet_made_at=None).update(sheet_made_at=Clock())
     organization = Activity.objects.filter(id=activity).values_list("organization", flat=True).first()
     ownership.set_owner(made, organization)
     logins.claim(made)

@@ -35,6 +35,8 @@ class Line:
     awards: dict[Kind, list[str]]
     day_totals: tuple[float, ...] = ()
     """For each of the ranking's `days`."""
+    added_minutes: int = 0
+    """The jury added these to its `time`."""
 
     @property
     def minutes(self) -> int:
@@ -103,13 +105,14 @@ def _total(cells: Document, day: str) -> float:
 
 def _lines(document: Document) -> Iterator[Line]:
     affiliations = {team["id"]: team.get("affiliation", "") for team in document.get("teams", ())}
+    added = {team["id"]: team.get("penaltyMinutes", 0) for team in document.get("teams", ())}
     awards, days = _awards(document), _days(document)
     for row in document["standings"]:
         team = row.get("team", "")
         last = max((_span(cell["at"]) for cell in row.get("problems", {}).values()), default=NO_TIME)
         result = row["solved"], float(row["score"]), _span(row.get("time")), last
         totals = tuple(_total(row.get("problems", {}), day) for day in days)
-        yield Line(row["place"], row["name"], *result, team, affiliations.get(team, ""), awards[team], totals)
+        yield Line(row["place"], row["name"], *result, team, affiliations.get(team, ""), awards[team], totals, added.get(team, 0))
 
 
 def _awards(document: Document) -> dict[str, dict[Kind, list[str]]]:

@@ -79,7 +79,13 @@ class Interrupt(StopChange):
         stopped = _with_stop(schedule, stop)
         if not self.ends_later:
             return stopped
-        return self.given_back(stopped, stop, by=self.ends_at - self.starts_at, now=now, switch="ends_later")
+        by = self.ends_at - self.starts_at
+        later = self.given_back(stopped, stop, by=by, now=now, switch="ends_later")
+        freeze_at = schedule.freeze_at
+        if freeze_at and self.starts_at < freeze_at <= self.ends_at and is_frozen(schedule, at=now):
+            # The freeze began while the clock stood, so the clock had not reached it yet.
+            return replace(later, freeze_at=freeze_at + by)
+        return later
 
 
 @dataclass(frozen=True)

@@ -3,7 +3,7 @@
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
-from contests.access import has_ended, has_started, is_frozen
+from contests.access import has_ended, has_started, is_frozen, is_revealed_early
 from contests.errors import ContestHasBegun, ContestNotRunning, EndsTooSoon, ExtraTimeRuns, NotFrozen, TimesRefused
 from contests.schedule.part_changes import extra_minutes_until, new_long_windows, with_extra_time
 from contests.schedule.values import KEEP, Change, Keep, PartTimes, Pause, PlacedProblem, Schedule, shifted
@@ -69,7 +69,9 @@ class SetTimes(StartChange):
             wanted = schedule.freeze_at + self._end_shift(schedule)
         wanted = max(wanted, self.opens_at or wanted)
         has_frozen = schedule.freeze_at is not None and schedule.freeze_at <= now
-        if has_frozen or not has_started(schedule, at=now):
+        # A freeze that is asked for after a reveal begins now at the earliest. An earlier one would hide nothing.
+        freezes_again = isinstance(self.freeze, timedelta) and is_revealed_early(schedule, at=now)
+        if (has_frozen and not freezes_again) or not has_started(schedule, at=now):
             return wanted
         return max(wanted, now) if self.closes_at > now else None
 

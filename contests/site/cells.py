@@ -152,7 +152,16 @@ def table_row(rank: str, results: str, *, is_own: bool = False) -> SafeString:
 
 
 def reached(row: Row, board: Board) -> str:
-    """Return what a team has reached, such as “7 solved, time 163”."""
+    """Return what a team has reached, such as “7 solved, time 163”. A result that an exam hides is not called 0."""
+    hidden = (row.cells.get(balloon.id) for balloon in board.balloons if balloon.is_withheld)
+    if not any(cell and cell.pending for cell in hidden):
+        return _total_in_words(row, board)
+    if not row.score and not row.solved:
+        return _("Results are hidden")
+    return f"{_total_in_words(row, board)} · {_('Further results are hidden')}"
+
+
+def _total_in_words(row: Row, board: Board) -> str:
     if board.scoring is Scoring.ICPC:
         total = ngettext("%(solved)s solved", "%(solved)s solved", row.solved) % {"solved": row.solved}
     else:

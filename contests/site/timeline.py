@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import partial
 
-from contests.access import Window
+from contests.access import Window, is_revealed_early
 from contests.scoreboard.board import Balloon, Board
 from contests.site.parts import most_urgent
 from contests.site.viewer import Viewer
@@ -54,6 +54,8 @@ class Timeline:
 def timeline_of(viewer: Viewer, board: Board | None = None) -> Timeline | None:
     """Return the line of a contest, or of its current part, that has a start and an end; None for any other."""
     window, freeze = viewer.window, viewer.contest.freeze_at
+    if is_revealed_early(viewer.contest, at=viewer.now):
+        freeze = None
     if viewer.parts:
         part = viewer.part or most_urgent(viewer.parts, at=viewer.now)
         window, board = part.window, None

@@ -14,6 +14,7 @@ from itertools import zip_longest
 from typing import Any
 from uuid import UUID
 
+from contests.models import VersionOrigin
 from contests.problems.failed_tests import ReportedTest
 from contests.problems.unit_tests import unit_tests_of
 from contests.submissions.details import Details, own_details
@@ -123,6 +124,12 @@ def names_of_tests(failed: Mapping[UUID, ReportedTest]) -> dict[ReportedTest, st
             # A file's name has an underscore for each letter that it cannot have.
             if "/test" in names[test] and "_" in names[test]:
                 names[test] = unit_tests_of(test.version).names.get(test.number, names[test])
+
+    # The form for writing problems numbers its tests' files, and their author never sees those names.
+    numbered = [test for test, name in names.items() if name.rpartition("/")[2].isdecimal()]
+    origins = VersionOrigin.objects.filter(version__in=[test.version for test in numbered], is_typed=True, original=None)
+    typed = set(origins.values_list("version", flat=True))
+    names |= {test: "" for test in numbered if test.version in typed}
 
     unnamed = {test: delivery for delivery, test in failed.items() if test not in newest}
     of_own_judges = Result.objects.filter(token__in=unnamed.values(), props__contains=MEMBER)

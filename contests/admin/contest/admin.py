@@ -307,7 +307,8 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     def interrupt(self, request: HttpRequest, contest: Activity, form: AddInterruptionForm) -> str:
         saved = form.save()
         minutes = (form.cleaned_data["ends_at"] - form.cleaned_data["starts_at"]) // MINUTE
-        return saved.message(f"{many(minutes, 'minute')} do not count{_end_moved(saved)}.")
+        verb = "does" if minutes == 1 else "do"
+        return saved.message(f"{many(minutes, 'minute')} {verb} not count{_end_moved(saved)}.")
 
     @dialog_action(
         description="Change when the clock goes on",

@@ -1,6 +1,7 @@
 """The dialogs about interruptions of a contest."""
 
 from collections.abc import Callable, Iterator
+from datetime import timedelta
 from typing import Any
 
 from django import forms
@@ -19,6 +20,8 @@ from contests.schedule.plan import Consent, Plan
 from contests.schedule.values import Change
 from contests.site.wording import worded
 from judging.errors import Refusal
+
+USUAL_STOP = timedelta(minutes=15)
 
 
 class MovingEndForm(TimeChangeForm, ReasonForm):
@@ -57,10 +60,15 @@ class AddInterruptionForm(MovingEndForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.initial["starts_at"] = self.initial["ends_at"] = database_now().replace(second=0, microsecond=0)
+        self.initial["starts_at"] = database_now().replace(second=0, microsecond=0)
+        self.initial["ends_at"] = self.initial["starts_at"] + USUAL_STOP
         self.fields["ends_at"].help_text = f"{html.zone_name()}. If it is not over yet, enter when it may end. You can change that later."
         if not self.obj.closes_at:
             self._offer_deadlines()
+
+    def proposed(self) -> Change:
+        start = database_now().replace(second=0, microsecond=0)
+        return Interrupt(start, start + USUAL_STOP, "", ends_later=self.contest.closes_at is not None and not self.is_over)
 
     def _offer_deadlines(self) -> None:
         """A contest without an end can still have deadlines, as a class does."""

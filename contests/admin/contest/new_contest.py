@@ -10,12 +10,13 @@ from django.contrib import admin
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.urls import reverse
 from django.utils import timezone
-from unfold.widgets import UnfoldAdminRadioSelectWidget
+from unfold.widgets import UnfoldAdminRadioSelectWidget, UnfoldAdminSelectWidget
 
 from config.shared.pages.not_done import FormResponse
 from config.shared.signing import actor, signed
 from contests.admin.contest.times import ContestTimesForm
-from contests.models import Activity
+from contests.admin.shared.page import limit_in
+from contests.models import Activity, Organization
 from contests.models.options import ContestKind
 from contests.schedule import prepare
 from contests.schedule.contest_changes import SetTimes
@@ -44,10 +45,20 @@ class NewContestForm(ContestTimesForm):
         widget=UnfoldAdminRadioSelectWidget,
         help_text="You can change this under Settings, also after the end.",
     )
-    field_order = ("title", "kind", "scoreboard")
+    organization = forms.ModelChoiceField(
+        Organization.objects.order_by("name"),
+        label="Organizer",
+        required=False,
+        empty_label="None",
+        widget=UnfoldAdminSelectWidget,
+        help_text="Its operators can work on it. This cannot be changed after the first problem.",
+    )
+    field_order = ("title", "organization", "kind", "scoreboard")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
+        if limit_in(self.request) or not Organization.objects.exists():
+            del self.fields["organization"]
         tomorrow = timezone.localtime() + timedelta(days=1)
         start = tomorrow.replace(hour=10, minute=0, second=0, microsecond=0)
         self.initial = {"opens_at": start, "length": USUAL_LENGTH, "freeze": USUAL_FREEZE}
@@ -71,6 +82,8 @@ def new_contest(request: HttpRequest, *, organization: UUID | None) -> HttpRespo
     kind = KINDS.get(form.cleaned_data["kind"])
     if kind and kind.name is ContestKind.OLYMPIAD:
         kind = replace(kind, scoreboard_hidden=form.cleaned_data["scoreboard"] == "hidden")
+    if chosen := form.cleaned_data.get("organization"):
+        organization = chosen.id
     with signed(actor(request)), joint_transaction():
         made = prepare.create(form.times(), organization=organization, time_zone=timezone.get_current_timezone_name(), kind=kind)
         admin.site.get_model_admin(Activity).log_addition(request, made, "Made")

@@ -15,7 +15,7 @@ from config.shared.admin import html
 from config.shared.admin.forms import ActionForm, ReasonForm
 from config.shared.admin.time_fields import LengthField, MomentField
 from config.shared.database import database_now
-from contests.access import clock_start, has_ended, has_started, is_frozen, who_sees_the_scoreboard
+from contests.access import clock_start, has_ended, has_started, is_frozen, is_revealed_early, who_sees_the_scoreboard
 from contests.admin.problems.rows import rows_of
 from contests.admin.shared.time_change import TimeChangeForm, switch
 from contests.models import Activity, WindowLength, countdown_pause_of
@@ -92,6 +92,8 @@ class ChangeTimesForm(TimeChangeForm, ContestTimesForm, ReasonForm):
         super().__init__(*args, **kwargs)
         contest, now = self.contest, database_now()
         self.initial.update(_typed_for(contest))
+        if is_revealed_early(contest, at=now):
+            self.initial.pop("freeze", None)
         self.is_postponed = countdown_pause_of(contest) is not None
         if self.is_postponed:
             del self.initial["opens_at"]

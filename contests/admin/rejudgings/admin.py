@@ -118,7 +118,8 @@ class RejudgingAdmin(JuryPageMixin, SearchByIdMixin, ReadOnlyAdmin):
     @dialog_action(
         description="Undo",
         permissions=["judging.apply_rejudging"],
-        help_text="The verdicts from before count again, all at once, and $teams see them. You can apply the new ones again.",
+        help_text="The verdicts from before count again, all at once, and $teams see them. You can apply the new ones again. "
+        "Any verdict that changes supersedes results that are published.",
         form_submit_text="Let the old verdicts count",
         variant=ActionVariant.WARNING,
         is_available=lambda row: row.state == RejudgingState.APPLIED,

@@ -27,6 +27,7 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     paging = page_of(request, board)
     facts = {"board": board, "paging": paging, "lines": jury_rows(viewer.contest, board, paging.positions), "public": public}
     facts |= {"group": group, "group_query": query_for(group)}
+    facts["penalties"] = board.penalties(paging.positions)
     is_frozen = public and access_to(viewer.contest, Role.TEAM, at=viewer.now).frozen_since
     final = confirmed(viewer.contest, board) if viewer.phase == "ended" and not is_frozen else None
     facts["is_provisional"] = is_provisional(viewer, final)

@@ -77,7 +77,7 @@ def _table(viewer: Viewer, group: str | None) -> tuple[list[str], list[list[obje
             is_settled = [False] * len(totals) + [unsettled.isdisjoint(lanes) for _, lanes in columns]
             rank = None
             numbers = [number if is_kept else None for number, is_kept in zip(numbers, is_settled, strict=True)]
-        rows.append([rank, *_who(teams[row.team.id]), *numbers, _notes(row, columns, marks)])
+        rows.append([rank, *_who(teams[row.team.id]), *numbers, _notes(row, columns, marks, board)])
     blanks = [None] * (len(totals) + len(columns))
     rows += [[None, *_who(teams[key]), *blanks, "disqualified"] for key in disqualified]
     headings = ["place", "team", "login", "affiliation", "groups", *totals, *(heading for heading, _ in columns), "notes"]
@@ -148,9 +148,11 @@ def as_number(points: float) -> float:
     return float(text) if "." in text else int(text)
 
 
-def _notes(row: Row, columns: Sequence[Column], marks: Mapping[str, Mapping[str, set[str]]]) -> str:
+def _notes(row: Row, columns: Sequence[Column], marks: Mapping[str, Mapping[str, set[str]]], board: Board) -> str:
     """`marks` has for each kind of note the problems to which it applies, by team."""
     notes = [] if row.team.ranked else ["guest"]
+    if row.team.penalty and not board.has_points:
+        notes.append(f"the jury added {row.team.penalty // MINUTE} min")
     of_problems = columns[: len(row.cells)]
     graded = {problem for problem, cell in row.cells.items() if cell.is_graded}
     excused = {problem for problem, cell in row.cells.items() if cell.is_excused}

@@ -259,7 +259,12 @@ def _teams(windows: Sequence[WindowChange]) -> str:
 def _freeze(plan: Plan) -> Iterator[str]:
     before, after, now = plan.before, plan.after, plan.now
     if plan.ends_freeze:
-        yield f"The freeze ends now, and reveals the results of {many(plan.results_revealed, 'submission')}."
+        revealed = f"the results of {many(plan.results_revealed, 'submission')}"
+        if since := frozen_since(after, now):
+            yield format_html("The freeze begins later, at {}. That reveals {}.", html.minute(since), revealed)
+        else:
+            yield f"The freeze ends now, and reveals {revealed}."
+            yield from _after_the_freeze(after, now)
         if unjudged := without_verdict(after.id):
             yield unjudged
     elif frozen_since(before, now):
@@ -272,6 +277,13 @@ def _freeze(plan: Plan) -> Iterator[str]:
             yield format_html("The scoreboard freezes at {}. It is frozen until {}.", html.minute(after.freeze_at), _reveal(after))
     elif before.freeze_at and before.freeze_at > now:
         yield "The scoreboard will not freeze: no result is held back."
+
+
+def _after_the_freeze(after: Schedule, now: datetime) -> Iterator[str]:
+    if after.freeze_at and after.freeze_at > now:
+        yield _at("The scoreboard freezes at {}.", after.freeze_at)
+    elif after.closes_at and not has_ended(after, at=now):
+        yield _at("The contest still runs, until {}. Each new result then shows at once.", after.closes_at)
 
 
 def without_verdict(contest: UUID) -> str:
@@ -288,8 +300,10 @@ def without_verdict(contest: UUID) -> str:
 
 
 def revealed_in_words(contest: Activity, *, at: datetime) -> str:
-    """Return the message after a reveal. A scoreboard that lacks verdicts is not called final."""
+    """Return the message after a reveal. A scoreboard that lacks verdicts, or whose contest runs, is not called final."""
     who_sees = worded(who_sees_the_scoreboard(contest, at=at), contest)
+    if not has_ended(contest, at=at):
+        return f"{who_sees} the scoreboard now. " + worded("The $contest still runs, so it is not final.", contest)
     if unjudged := without_verdict(contest.id):
         return f"{who_sees} the scoreboard now. {unjudged}"
     return f"{who_sees} the final scoreboard now."

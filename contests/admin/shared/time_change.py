@@ -1,6 +1,6 @@
 """The base of every dialog that changes times: it describes a change, shows its plan, and saves what was confirmed."""
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import cached_property, partial
@@ -126,6 +126,10 @@ class TimeChangeForm(ActionForm):
 
     def facts(self) -> Iterable[object]:
         """Return what to show above the consequences, a line each."""
+        return ()
+
+    def standing(self, typed: Mapping[str, Any]) -> Iterable[str]:
+        """Return facts that follow what is typed. They are fetched again with the consequences."""
         return ()
 
     def _offer_counting(self) -> None:
@@ -314,7 +318,8 @@ class TimeChangeForm(ActionForm):
     def get_summary(self) -> Iterator[object]:
         """Yield the facts, and the consequences of what was typed."""
         yield from self.facts()
-        yield html.part("shared/consequences", sentences=self._sentences())
+        typed = self.data if self.is_bound else self.request.GET
+        yield html.part("shared/consequences", sentences=[*self.standing(typed), *self._sentences()])
 
     def _sentences(self) -> list[str]:
         if not self.is_bound and "preview" in self.request.GET:

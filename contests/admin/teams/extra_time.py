@@ -1,6 +1,6 @@
 """The dialog that gives one team more time."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from django import forms
@@ -94,11 +94,15 @@ class ExtraTimeForm(TimeChangeForm, ReasonForm):
         return min(distances, key=distances.__getitem__, default=None)
 
     def facts(self) -> Iterator[str]:
-        """Yield the extra time that the team has now, and its end in the part that concerns it most."""
+        """Yield the extra time that the team has now."""
         for own in self.obj.personal_times.filter(extra_minutes__gt=0).select_related("round"):
             where = f" in {own.round.title}" if own.round and self.has_parts else ""
             yield f"{self.obj.name} has {_in_words(own.extra_minutes)}{where} now."
-        part = self._nearest_part()
+
+    def standing(self, typed: Mapping[str, Any]) -> Iterator[str]:
+        """Yield the team's present end in the chosen part, or else in the part that concerns it most."""
+        parts = self.contest.timetable(self.obj.id).parts
+        part = next((one for one in parts if one.id == typed.get("part")), None) or self._nearest_part()
         if part and (end := self.contest.timetable(self.obj.id).window(part, str(self.obj.id)).end):
             where = f" in {part.title}" if self.has_parts else ""
             verb = "ends" if end > database_now() else "ended"

@@ -44,6 +44,8 @@ class Line:
     note: str = "new account"
     joins: bool = False
     """Joins with an account that exists already."""
+    takes_part: bool = False
+    """It has its place already."""
     gets_second_account: bool = False
     made_up: bool = False
     """The table names no login."""
@@ -70,9 +72,11 @@ class Line:
     def details(self) -> list[str]:
         """Return what a preview has no column for."""
         of_person = {column: self.school.get(column, "") for column in OF_A_PERSON}
-        named = of_person | self.profile | {"seat": self.seat, "group": ", ".join(self.groups)}
+        named = of_person
+        if not self.takes_part:
+            named = of_person | self.profile | {"seat": self.seat, "group": ", ".join(self.groups)}
         details = [f"{TITLES[column]} {text}" for column, text in named.items() if text]
-        if not self.ranked:
+        if not self.ranked and not self.takes_part:
             details.append("Guest")
         return details + self.warnings
 

@@ -2,19 +2,29 @@
 
 from collections.abc import Sequence
 from datetime import datetime
+from typing import Any
 from uuid import UUID
 
+from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
 from contests.access import Role, access_to
-from contests.models import Activity, Disqualification, Publication
+from contests.models import Activity, Assignment, Publication
 from contests.publishing import ranking_of
 from contests.publishing.ranking import day_titles
 from contests.scoreboard.board import board_of
-from contests.site.scoreboard import final_of
+from contests.site.scoreboard import confirmed, final_of
 from contests.site.viewer import viewer_of
+from judging.models import Job, LedgerRecord
+
+ALWAYS_COMPARED = 3
+"""So many of the latest publications are compared with their scoreboards in any case.
+
+Older ones need a sign of change, because the first page cannot load the scoreboard of every past contest.
+"""
+WITHOUT_RESULTS = ("activity", "publication", "withdrawal")
 
 
 @require_safe
@@ -36,18 +46,36 @@ def page(request: HttpRequest, slug: str) -> HttpResponse:
 
 
 def winners(contests: Sequence[Activity], now: datetime) -> dict[UUID, str]:
-    """Return who won each contest: the first of its published results, once everybody may see them."""
-    found = Publication.objects.filter(activity__in=contests, withdrawal=None)
-    with_results = set(found.values_list("activity", flat=True))
-    shown = [contest.id for contest in contests if contest.id in with_results and access_to(contest, Role.TEAM, at=now).ranking]
-    published = found.filter(activity__in=shown).order_by("activity", "-number").distinct("activity")
-    disqualified = {str(team) for team in Disqualification.objects.filter(team__activity__in=shown).values_list("team", flat=True)}
-    return {contest: _first_of(publication, disqualified) for contest, publication in published.values_list("activity", "id")}
+    """Return who won each contest: the first of its published results, while they stand and everybody may see them."""
+    found = Publication.objects.filter(activity__in=contests, withdrawal=None).defer("document", "anchor")
+    newest = _with_signs_of_change(found).order_by("activity_id", "-number").distinct("activity_id")
+    by_id = {contest.id: contest for contest in contests}
+    names = {}
+    for place, publication in enumerate(sorted(newest, key=lambda one: one.at, reverse=True)):
+        contest = by_id[publication.activity_id]
+        access = access_to(contest, Role.TEAM, at=now)
+        if not access.ranking:
+            continue
+        is_in_doubt = place < ALWAYS_COMPARED or publication.is_contest_changed or publication.is_rejudged
+        if not is_in_doubt or confirmed(contest, board_of(contest, access.to_standings(), now=now)):
+            names[contest.id] = _first_of(publication.id)
+    return names
 
 
-def _first_of(publication: UUID, disqualified: set[str]) -> str:
-    """Return the names at the first place, if they solved anything. A winner who was disqualified since leaves the place open."""
+def _with_signs_of_change(publications: QuerySet[Publication]) -> Any:
+    """Add whether the jury has changed teams, verdicts or problems since, or has judged something again."""
+    records = LedgerRecord.objects.filter(thread=OuterRef("activity")).exclude(data__table__in=WITHOUT_RESULTS)
+    lanes = Assignment.objects.filter(round__activity=OuterRef(OuterRef("activity"))).values("lane")
+    # A lane's own records are about results on hold, so they tell of Apply and Undo.
+    settled = LedgerRecord.objects.filter(thread__in=lanes, at__gt=OuterRef("at"))
+    attempts = Job.objects.filter(lane__in=lanes, created_at__gt=OuterRef("at"), attempt__gt=1)
+    return publications.annotate(
+        is_contest_changed=Q(at__lt=Subquery(records.order_by("-n").values("at")[:1])),
+        is_rejudged=Exists(settled) | Exists(attempts),
+    )
+
+
+def _first_of(publication: UUID) -> str:
+    """Return the names at the first place, if they solved anything."""
     first = [row for row in ranking_of(publication).lines if row.place == 1 and (row.solved or row.score > 0)]
-    if any(row.team in disqualified for row in first):
-        return ""
     return ", ".join(row.name for row in first)

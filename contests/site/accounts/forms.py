@@ -62,9 +62,10 @@ class AccountPage(FormView):
         return super().post(request, *args, **kwargs)
 
 
-def notice(request: HttpRequest, title: object, text: object, *, status: int = 200) -> HttpResponse:
+def notice(request: HttpRequest, title: object, text: object, *, status: int = 200, offers_login: bool = False) -> HttpResponse:
     """Return a page that says how a step ended."""
-    return render(request, "site/accounts/notice.html", {"title": title, "text": text}, status=status)
+    context = {"title": title, "text": text, "offers_login": offers_login}
+    return render(request, "site/accounts/notice.html", context, status=status)
 
 
 def waiting_notice(request: HttpRequest) -> HttpResponse:

@@ -52,7 +52,8 @@ class PasswordPage(AccountPage):
     success_url = "/"
 
     def changed(self) -> HttpResponse:
-        return notice(self.request, CHANGE, _("Your password is changed. Other devices are logged out."))
+        text = _("Your password is changed. Other devices are logged out.")
+        return notice(self.request, CHANGE, text, offers_login=not self.request.user.is_authenticated)
 
 
 class Change(PasswordPage, views.PasswordChangeView):

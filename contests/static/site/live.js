@@ -140,6 +140,8 @@
     else windows.tell("changed-elsewhere", contest);
     // The server takes new streams again, so it is no longer busy.
     if (whole && !isBrief) fetchBackOff.reset();
+    // Only the page's own address tells whether a login has ended, or has begun again in another tab.
+    if (whole && document.querySelector("#login-ended:not([hidden])")) within(SECOND, refresh);
     Object.assign(told, facts);
     Object.assign(told.parts, parts);
     etag = "";
@@ -215,15 +217,18 @@
     }
     fetchBackOff.reset();
     if (answer.status === 304) {
+      showLoginEnded(false);
       heard();
       return true;
     }
     const fresh = new DOMParser().parseFromString(text, "text/html");
     const now = fresh.getElementById("stream")?.dataset;
+    const hasLoginEnded = isTeam && answer.ok && !fresh.querySelector("form.account");
+    showLoginEnded(hasLoginEnded);
     // The login has ended, or the contest is hidden: the page keeps what it shows and what was typed.
-    const isRefused = !answer.ok || now?.kind !== page.kind;
+    const isRefused = hasLoginEnded || !answer.ok || now?.kind !== page.kind;
     // But a scoreboard must not look current.
-    if (isRefused && isBoard) tell("disconnected", { heardAt });
+    if (isRefused && isBoard && !hasLoginEnded) tell("disconnected", { heardAt });
     else heard();
     document.getElementById("gone")?.toggleAttribute("hidden", answer.status !== 404);
     if (isRefused) return false;
@@ -234,6 +239,12 @@
     etag = isWhole ? (answer.headers.get("ETag") ?? "") : "";
     if (isWhole) Object.assign(shown, { setup: now.setup, own: now.own });
     return isWhole;
+  }
+
+  // The clock goes too: nobody would tell this page of a new end.
+  function showLoginEnded(hasEnded) {
+    document.getElementById("login-ended")?.toggleAttribute("hidden", !hasEnded);
+    document.getElementById(CLOCK)?.style.setProperty("visibility", hasEnded ? "hidden" : "");
   }
 
   function updateFrom(fresh) {

@@ -422,7 +422,9 @@ document.addEventListener("DOMContentLoaded", () => {
     if (!language.value) chooseLanguage(fresh.elements.language.value);
     tell("");
     button.focus({ preventScroll: true });
-    form.querySelector("[data-errors] .error")?.scrollIntoView({ block: "nearest" });
+    const error = form.querySelector("[data-errors] .error");
+    // On a phone, the menu that a message is about lies above it.
+    (error?.closest(".pair") ?? error)?.scrollIntoView({ block: "nearest" });
   }
 
   function tell(missing) {

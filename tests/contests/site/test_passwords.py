@@ -87,7 +87,9 @@ def test_a_mailed_link_resets_the_password_once_and_ends_every_login(pupil, serv
     elsewhere = logged_in(pupil)
     ask(ADDRESS.upper())
 
-    assert "Your password is changed" in words(client.post(client.get(link(server)).url, TWICE))
+    changed = client.post(client.get(link(server)).url, TWICE)
+    assert words(changed).count("Your password is changed") == 1
+    assert "Other devices are logged out. Log in" in words(changed)
 
     assert [recipients for recipients, _ in server.mails] == [[ADDRESS]]
     assert Client().get(link(server)).status_code == 404

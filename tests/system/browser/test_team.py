@@ -499,3 +499,24 @@ def test_a_changed_result_reaches_an_open_page(visit, contest):
     page.get_by_role("button", name="Mark as read").click()
     page.get_by_role("heading", name="Wrong answer").wait_for()
     expect(page.locator("#changed-results p")).to_have_count(0)
+
+
+@pytest.mark.parametrize("is_public", [True, False])
+def test_a_page_says_that_its_login_has_ended(visit, contest, is_public):
+    contest.at("running")
+    Activity.objects.update(public=is_public)
+    page = visit(refused="40|EventSource")
+    log_in(page)
+    note, user = page.locator("#login-ended"), contest.ravens.user
+    expect(page.locator("#time-left")).to_be_visible()
+
+    user.set_password(PASSWORD)
+    user.save()
+
+    expect(note).to_contain_text("Your login has ended.")
+    expect(note).to_be_visible(timeout=50_000)
+    expect(page.locator("#time-left")).to_be_hidden()
+
+    log_in(page.context.new_page())
+    come_back_to(page)
+    expect(note).to_be_hidden(timeout=30_000)

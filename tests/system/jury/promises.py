@@ -127,7 +127,7 @@ class Change:
 
     def _expect_freeze_to_stay(self) -> None:
         times, now = self.session.contest.times, self.session.now
-        if self.before.is_frozen(now) and not self.outcome.says("The freeze ends now"):
+        if self.before.is_frozen(now) and not self.outcome.says("The freeze (ends now|begins later)"):
             stays = times.is_frozen(now) and times.freeze <= self.before.freeze
             self._expect(Rule.NO_RESULT_EARLY, stays, "The freeze was lifted.")
 

@@ -40,7 +40,7 @@ from contests.situations.setup import read_setup
 from contests.situations.situation import State
 from contests.standings.points import Measure
 from judging import queue, rejudging
-from judging.models import Job, Problem, Rejudging, Verification, present_version
+from judging.models import Job, Problem, Verification, present_version
 from judging.queue import Report
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.models import Pool, Runner
@@ -163,8 +163,7 @@ def _rejudging(jury: Operating) -> None:
     job = factories.claimed(box).row
     queue.report(job.id, queue.Report(verdict="Wrong answer"), token=job.token, runner=box.id)
     jury.send("contests_assignment_adjust", Assignment.objects.get(), seconds=3)
-    jury.send("judging_rejudging_begin_again", Rejudging.objects.get(id=held))
-    rejudging.cancel(Rejudging.objects.exclude(id=held).get().id, by="user:1")
+    rejudging.cancel(held, by="user:1")
     queue.sweep()
 
 
@@ -347,6 +346,9 @@ def _problems(jury: Operating) -> None:
     jury.send("judging_verification_cancel", Verification.objects.get())
     queue.sweep()
     jury.send("contests_assignment_set_limit", timed)
+    # The new limit has begun a trial by itself.
+    jury.send("judging_verification_cancel", Verification.objects.get(state="working"))
+    queue.sweep()
     jury.send("judging_problemversion_verify", present_version(timed), anyway="on")
     jury.press("jury_try")
     jury.press("jury_check_warnings")
@@ -370,6 +372,11 @@ def _problems(jury: Operating) -> None:
     with released_driver():
         calls.row(1, input="twice(1)", output="2").row(2, input="twice(2)", output="4").save()
     jury.send("contests_assignment_renew", Assignment.objects.get(problem__title="Calls"))
+
+    doubtful = archive(problem("Doubtful", "limits: {time_limit: 2}\nvalidator_flag: a"))
+    drop_from_page(client, contest, {"doubtful.zip": doubtful}, part=jury.cup.later.id)
+    run_tasks()
+    jury.send("contests_assignment_answer_doubts", Assignment.objects.get(problem__title="Doubtful"))
 
     riddle = SimpleUploadedFile("riddle.txt", b"echo")
     jury.send("contests_activity_add_own_type", contest, problem_type="riddle@1", package=riddle, part=jury.cup.later.id)

@@ -128,7 +128,7 @@ class Change:
         for (kind, reader, key), shown in after.secrets.items():
             [letter] = [problem.letter for problem in contest.problems if problem.id == key]
             problem = rf"[Pp]roblems? ([A-Z], )*{letter}\b"
-            revealed = r"The freeze ends now|exam's results of .* are shown now"
+            revealed = r"The freeze ends now|The freeze begins later|exam's results of .* are shown now"
             opened = rf"{problem}[A-Z, ]* opens? now|can then see {problem}"
             sentences = {
                 "statement": opened,

@@ -136,7 +136,9 @@ def _expect_later(change: Change, added: timedelta, stop: tuple | None = None) -
         deadline = before.deadline(key)
         was_cut = stop and stop[0] < deadline and (deadline <= stop[1] or deadline + added > now)
         change.expect(f"The deadline of {part.title}", times.deadline(key), deadline + added if deadline > now or was_cut else deadline)
-    change.expect("The freeze", times.freeze, before.freeze + added if before.freeze and before.freeze > now else before.freeze)
+    began_in_stop = stop and before.is_frozen(now) and stop[0] < before.freeze <= stop[1]
+    moves = began_in_stop or (before.freeze and before.freeze > now)
+    change.expect("The freeze", times.freeze, before.freeze + added if moves else before.freeze)
 
 
 def interrupt(session: Session) -> None:
