@@ -134,6 +134,12 @@
   }
 
   function receivePage({ whole, parts = {}, clock, ...facts }) {
+    // After a team's login has ended, a public contest still sends a stream: the public's.
+    const isOfTeam = "fingerprints" in facts || "sent" in facts;
+    if (whole && isTeam && !isOfTeam && page.kind !== "hall") {
+      lost();
+      return after(0, poll);
+    }
     const own = () => told?.fingerprints?.own ?? told?.sent;
     const ownBefore = own();
     if (whole) told = { parts: {}, board: told?.board };

@@ -151,3 +151,18 @@ def test_the_scoreboard_of_a_contest_that_was_hidden_says_that_it_is_old(cup, br
     cup.activity.save()
 
     page.get_by_text("You see the state of that moment.").wait_for()
+
+
+def test_a_team_s_page_does_not_go_on_with_the_public_s_stream(cup, browser_of):
+    browser = browser_of(Role.TEAM, LAPTOP)
+    pages = [browser.new_page() for _ in range(2)]
+    for page, path in zip(pages, ("", "/scoreboard"), strict=True):
+        with page.expect_response(lambda response: "/events" in response.url):
+            page.goto(f"/contests/cup{path}")
+        expect(page.locator("#login-ended")).to_be_hidden()
+
+    cup.ravens.user.set_password("another one")
+    cup.ravens.user.save()
+
+    for page in pages:
+        expect(page.locator("#login-ended")).to_be_visible(timeout=40_000)
