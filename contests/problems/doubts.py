@@ -37,7 +37,7 @@ from runners.agent.rules.finding_kinds import Effect
 from runners.agent.rules.findings import Finding
 from runners.agent.rules.verdicts import Verdict
 
-HOLDING = frozenset({Effect.HOLDS, Effect.HOLDS_UNTIL_ACCEPTED})
+HOLDING = frozenset({Effect.HOLDS, Effect.HOLDS_FOR_POINTS, Effect.HOLDS_UNTIL_ACCEPTED})
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -11,6 +11,7 @@ from contests.models.problems import CheckedWarnings, add_answers
 from contests.problems.packages import time_limit
 from contests.problems.statements import Statement, statement_of
 from contests.problems.stored_findings import stored_findings
+from contests.standings.compute import POINTS
 from judging.models import ProblemVersion, PromiseState, VerificationItem
 from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import has_demands, must_pass
@@ -55,6 +56,8 @@ def findings_on(version: ProblemVersion, task: Assignment) -> list[Finding]:
         found += [Finding("weakness", "{detail}", detail=text) for text in own.weaknesses]
     # Warnings that change no verdict become notes, and stay in front of the other notes.
     found.sort(key=lambda one: one.gravity != "warning")
+    if any(one.effect is Effect.HOLDS_FOR_POINTS for one in found) and task.round.activity.scoring not in POINTS:
+        found = [replace(one, gravity="note") if one.effect is Effect.HOLDS_FOR_POINTS else one for one in found]
     rated = dict.fromkeys(_rated(one, seconds) for one in found)
     return sorted(rated, key=lambda one: one.gravity != "warning")
 

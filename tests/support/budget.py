@@ -34,6 +34,8 @@ EXCEPTIONS = (
     # They guard the grades.
     "tests/contests/gradebook/test_any_corrections.py",
     "tests/contests/gradebook/test_settled.py",
+    # It corrects a problem, and answers its doubt.
+    "tests/contests/api/test_whole_contest.py::test_warnings_are_checked",
     # The journeys.
     "tests/judging/channel/test_agent.py",
     "tests/system/browser/test_team.py",

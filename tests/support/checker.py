@@ -20,7 +20,8 @@ from judging.ledger.replay.export_file import LEDGER, SealedFile, read_sealed
 def publish(activity) -> dict:
     """Publish what counts now, and return the document."""
     publishing.check_log(activity.id)
-    return json.loads(publishing.publish(activity.id, by="user:1", reason="over", despite=[publishing.Override.OPEN]).document)
+    despite = [publishing.Override.OPEN, publishing.Override.UNJUDGED]
+    return json.loads(publishing.publish(activity.id, by="user:1", reason="over", despite=despite).document)
 
 
 def publish_altered(activity, change) -> dict:

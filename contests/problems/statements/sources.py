@@ -89,7 +89,7 @@ def usable_files(root: Path, texts: tuple[Text, ...], samples: list[Path]) -> di
 def undecodable(root: Path) -> list[str]:
     """Return the statements, and the LaTeX that they may include, that are not Unicode and declare no encoding."""
     texts = texts_in(root)
-    statements = {text.name for text in texts}
+    statements = {text.name for text in texts if text.kind != "pdf"}
     usable = usable_files(root, texts, [])
     contents = {
         name: path.read_bytes()

@@ -114,6 +114,7 @@ class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
             yield from (f"Not settled: {line}" for line in unsettled_notes(settlement, settlement.board.balloons))
         yield from unequal_code_warnings(Lane.objects.filter(assignment__round__activity=self.obj))
         for question in self.unfitting:
+            yield f"{question.bold} {question.rest}"
             if self.request.user.has_perm(question.permission):
                 yield html.ask(question.button, question.address, "link")
         for lines_of in BEFORE_PUBLISHING:

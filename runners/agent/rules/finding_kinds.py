@@ -11,6 +11,8 @@ class Effect(Enum):
     """It can change a verdict or points, so teams' submissions wait."""
     HOLDS_UNTIL_ACCEPTED = auto()
     """It holds too, but an accepted solution disproves it."""
+    HOLDS_FOR_POINTS = auto()
+    """It can change points but no verdict, so it holds only in a contest that counts points."""
     HIDES_STATEMENT = auto()
     """Teams do not see the statement. Verdicts are not affected."""
     ASKS = auto()
@@ -65,21 +67,9 @@ _KINDS = {
         "unknown key",
         "unread limit",
         "unused settings",
-        # Points.
-        "all or nothing",
+        # Rules of another system that Assize lacks.
         "answers together",
-        "checker's percent",
-        "last submission",
-        "later need",
-        "lost points",
-        "lost subtasks",
-        "partial pass",
-        "points by time",
-        "points of DOMjudge",
         "rejected with points",
-        "rounded points",
-        "subtask folders",
-        "too many points",
         # Unit tests and function exercises.
         "dependent tests",
         "given unasked",
@@ -88,14 +78,12 @@ _KINDS = {
         "load_tests",
         "old driver",
         "partial credit",
-        "points of a workflow",
         "pytest's settings",
         "removed names",
         "tests not found",
         "tests outside TestCase",
         "tests without input",
         "unit tests in an exam",
-        "unread points",
         "weight",
         # What a trial has shown.
         "answers rejected",
@@ -119,6 +107,22 @@ _KINDS = {
         "program",
         "uncompiled",
         "unused grader",
+    ),
+    Effect.HOLDS_FOR_POINTS: (
+        "all or nothing",
+        "checker's percent",
+        "last submission",
+        "later need",
+        "lost points",
+        "lost subtasks",
+        "partial pass",
+        "points by time",
+        "points of DOMjudge",
+        "points of a workflow",
+        "rounded points",
+        "subtask folders",
+        "too many points",
+        "unread points",
     ),
     Effect.HIDES_STATEMENT: ("namesake", "shared statement", "statement"),
     # A guessed statement that teams could read before an upgrade.

@@ -50,6 +50,8 @@ def use_package(files):
     for model in (Problem, Lane):
         model.objects.update(problem_type=package.problem_type)
     packages.replace(Assignment.objects.get(), package, kept)
+    # These tests have no runner for the trial of a checker.
+    Lane.objects.update(hold="")
 
 
 def judged(cup, team, verdict, *subtasks, most):

@@ -45,8 +45,8 @@ def submit_for(script, team, *, language="python3", key="first", name="sum.py"):
 def test_a_script_goes_from_a_new_contest_to_a_compilers_message(script):
     [candidate] = upload(script, problem("Sum"))["candidates"]
     [team] = post(script, f"{COURSE}/teams", teams=[{"name": "Otters", "groups": ["North"]}]).json()["teams"]
-    assert (candidate["state"], candidate["problem"], candidate["attention"]) == ("added", "A", "1 warning")
-    assert len(candidate["warnings"]) == 1
+    assert (candidate["state"], candidate["problem"], candidate["attention"]) == ("added", "A", "no statement")
+    assert candidate["warnings"] == []
     assert authenticate(username=team["login"], password=team["password"])
     assert script.get(f"/api/v1/{COURSE}/teams").json()["results"] == [{name: team[name] for name in team.keys() - {"password"}}]
 

@@ -10,8 +10,9 @@ from django.urls import reverse
 from django.utils import timezone
 
 from contests.importing.copying import copy_problems
-from contests.models import Assignment, ContestOptions
+from contests.models import Activity, Assignment, ContestOptions
 from contests.problems.packages import set_time_limit
+from contests.problems.statements import statement_of
 from contests.situations.settled import Cause, settlement_of
 from contests.submissions.submit import submit
 from judging import queue
@@ -26,6 +27,7 @@ from tests.support.levels import first_in_gate
 from tests.support.machines import alerts, reference_runner
 from tests.support.queue import report
 from tests.support.reading import attributes, texts, words
+from tests.support.site import pdf
 from tests.support.tasks import run_tasks
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -129,6 +131,23 @@ def test_a_doubtful_problem_gives_no_verdict_until_the_jury_says_that_it_is_righ
 
     assert claim(box).row.id == receipt.job
     assert state(jury) != ["waits for your answer"]
+
+
+@pytest.mark.parametrize(("scoring", "is_held"), [("icpc", False), ("subtasks", True)])
+def test_a_doubt_about_points_holds_only_where_points_count(jury, cup, box, scoring, is_held):
+    Activity.objects.update(scoring=scoring)
+
+    send(added(jury, cup, FOLDER | {"statement.md": "Time limit: 1 s\n\n## Subtasks\n\n1. (40 points) Small numbers."}))
+
+    assert (claim(box) is None) == is_held
+
+
+def test_a_statement_as_a_binary_pdf_is_no_text_in_another_encoding(jury, cup):
+    binary = pdf("Add.").replace(b"\n", b"\n%\xe2\xe3\xcf\xd3\n", 1)
+
+    task = added(jury, cup, problem("Sum") | {"problem_statement/problem.en.pdf": binary})
+
+    assert list(statement_of(present_version(task)).pdfs) == ["en"]
 
 
 def test_the_row_the_overview_and_the_alert_name_the_doubt_and_lead_to_the_dialog(jury, cup, box):

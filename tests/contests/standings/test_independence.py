@@ -177,6 +177,8 @@ def test_while_the_judges_maxima_agree_points_by_hand_change_nothing_for_others(
         typed = by_hand(play, rng, sent)
         assert as_others_are_graded(play, own) == before, typed
     play.send(play.rival, play.own_problem, ("Accepted", full + 30, None))
+    # Until the jury has answered the question about those points, nobody's cell is exported.
+    play.course.act("fit_points", answer="leave")
     assert as_others_are_graded(play, own) == before
 
 

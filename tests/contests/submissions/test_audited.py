@@ -2,6 +2,7 @@
 
 import re
 from datetime import timedelta
+from unittest.mock import Mock, patch
 
 import pytest
 from django.conf import settings
@@ -95,7 +96,9 @@ def publish(contest):
 
 def columns_read(contest) -> set[tuple[str, str]]:
     """Every column that a publication reads of a table, by the database's own log, and in the function that counts."""
-    with CaptureQueriesContext(connection) as asked:
+    # Whether the results are settled decides if they may be final, and not what they are.
+    settled = patch("contests.publishing.new_publication.settlement_of", return_value=Mock(unsettled={}))
+    with settled, CaptureQueriesContext(connection) as asked:
         publish(contest)
     read = {pair for query in asked for pair in re.findall(r'"((?:contests|judging)_\w+)"\."(\w+)"', query["sql"])}
     counting = re.findall(r"\b([jrsi])\.([a-z_]+)\b", (sql.FOLDER / "counting.sql").read_text())

@@ -4,7 +4,7 @@ import re
 from datetime import datetime
 
 from tests.system.jury.dialogs import page, parsed, text_of
-from tests.system.jury.readings import UNTOLD, Board, board_in_api, board_in_csv, board_on_page
+from tests.system.jury.readings import UNTOLD, Board, board_in_api, board_in_csv, board_on_page, unsettled_in_csv
 from tests.system.jury.scores import first_to_solve, points_of, scoreboard
 from tests.system.jury.session import Rule, Session
 
@@ -64,11 +64,13 @@ def the_jurys_boards_agree(session: Session) -> None:
     table = session.jury.get(f"/admin/contest/{session.slug}/results.csv").content
     boards = {
         "the Contest API": board_in_api(session.api("scoreboard"), teams=session.api_teams, letters=session.api_letters),
-        "results.csv": board_in_csv(table),
         "the jury's scoreboard": live.rows,
     }
     for source, board in boards.items():
         expect_board(session, source, board, expected)
+    unsettled = unsettled_in_csv(table)
+    settled = {team: row for team, row in expected.items() if team not in unsettled}
+    expect_board(session, "results.csv", board_in_csv(table), settled)
     judged = [one for one in contest.submissions if one.verdict and contest.counts(one)]
     if contest.scoring != "icpc" and any(contest.share_kept(one) < 1 and points_of(contest, one) for one in judged):
         session.tally["deductions"] += 1

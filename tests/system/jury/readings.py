@@ -6,6 +6,7 @@ import re
 from datetime import timedelta
 from typing import NamedTuple
 
+from contests.situations.settled import Cause
 from tests.system.jury.dialogs import parsed, text_of
 from tests.system.jury.scores import Cell, Row
 from tests.system.jury.timetable import MINUTE
@@ -58,10 +59,18 @@ def _points_cell(cell) -> Cell:
     return Cell(float(text_of(points).split()[0]) if points else 0, UNTOLD, pending)
 
 
+def is_unsettled(line: dict[str, str]) -> bool:
+    return not line.get("points", line.get("solved")) and any(cause in line["notes"] for cause in Cause)
+
+
+def unsettled_in_csv(content: bytes) -> set[str]:
+    return {line["team"] for line in csv.DictReader(io.StringIO(content.decode("utf-8-sig"))) if is_unsettled(line)}
+
+
 def board_in_csv(content: bytes) -> Board:
     rows = {}
     for line in csv.DictReader(io.StringIO(content.decode("utf-8-sig"))):
-        if "disqualified" in line["notes"]:
+        if "disqualified" in line["notes"] or is_unsettled(line):
             continue
         columns = {heading.rpartition(": ")[2]: value for heading, value in line.items()}
         cells = {letter: Cell(float(value), UNTOLD, UNTOLD, UNTOLD) for letter, value in columns.items() if len(letter) == 1}
