@@ -54,6 +54,9 @@ def findings_on(version: ProblemVersion, task: Assignment) -> list[Finding]:
         found.append(Finding("old driver", OLD_DRIVER))
     else:
         found += [Finding("weakness", "{detail}", detail=text) for text in own.weaknesses]
+    if origin and origin.is_typed:
+        # Its author has seen every test in the form, so none is lost.
+        found = [replace(one, gravity="note") if one.kind == "only samples" else one for one in found]
     # Warnings that change no verdict become notes, and stay in front of the other notes.
     found.sort(key=lambda one: one.gravity != "warning")
     if any(one.effect is Effect.HOLDS_FOR_POINTS for one in found) and task.round.activity.scoring not in POINTS:

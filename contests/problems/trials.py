@@ -263,8 +263,8 @@ def propose(found: list[Timing], statement: Statement) -> Proposal:
         reason += f" Meant to be too slow, but may pass: {', '.join(passing)}."
     # Such a solution cannot change the limit, so one that keeps failing is not waited for.
     may_still_pass = any(one.is_open and not one.keeps_failing for one in too_slow)
-    # A slow solution that is not marked as correct may be meant to fail.
-    are_known_correct = bool(marked) or seconds <= USUAL_SECONDS
+    # A slow solution that is not marked as correct may be meant to fail, unless it is the only accepted one.
+    are_known_correct = bool(marked) or seconds <= USUAL_SECONDS or len(times) == 1
     is_certain = are_known_correct and _covers_languages(correct) and not (passing or may_still_pass)
     return Proposal(seconds, reason, is_certain, slowest)
 

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from django.urls import reverse
-from django.utils.html import format_html
+from django.utils.html import format_html, format_html_join
 
 from config.shared.admin.confirmation import ConfirmSummaryMixin
 from config.shared.admin.forms import NoteForm
@@ -58,14 +58,15 @@ class DoubtsForm(ConfirmSummaryMixin, NoteForm):
         return "" if self.review.open_findings else f"Nothing is doubtful about problem {self.obj.slug}."
 
     def get_summary(self) -> Iterable[object]:
+        name = f"{self.obj.slug} {self.obj.problem.title}"
+        heading = format_html("<b>Problem {} is doubtful.</b> {}", name, self.review.consequence)
         sentences = [one.sentence for one in self.review.open_findings]
-        return [*sentences, *filter(None, [self.review.consequence]), *self._links()]
+        return [heading, *sentences, format_html_join(" · ", LINK, self._links())]
 
-    def _links(self) -> Iterator[str]:
+    def _links(self) -> Iterator[tuple[str, str]]:
         place = [self.review.task.round.activity.slug, self.obj.slug]
-        yield format_html(LINK, reverse("jury_problem", args=place), "Correct the problem")
-        yield format_html(LINK, reverse("jury_preview", args=place), "Read its statement and its notes")
+        yield reverse("jury_problem", args=place), "Correct it"
+        yield reverse("jury_preview", args=place), "Preview"
         trial = self.review.trial or self.review.measurement
         if trial:
-            address = reverse("admin:judging_verification_change", args=[trial.id])
-            yield format_html(LINK, address, "See how its solutions fared")
+            yield reverse("admin:judging_verification_change", args=[trial.id]), "See its trial"

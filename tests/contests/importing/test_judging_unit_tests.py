@@ -55,6 +55,7 @@ def test_tests_that_fail_the_model_are_named_and_an_exam_hides_them(course):
     assert "it fails test_b and test_c. Each test runs alone" in problems
     assert "test_b: AssertionError The model solution does not" in problems
     course.set_feedback(Feedback.EXAM)
+    course.act("answer_doubts")
     course.send(MODEL, name="leap.py")
     assert course.outcome() == "Partial"
     assert "test_b" not in course.page()

@@ -234,7 +234,7 @@ def test_the_preview_is_the_converter_s_page_with_the_draft_s_pictures(client):
 
 
 @pytest.mark.exhaustive
-def test_a_changed_text_needs_no_rejudging_and_changed_tests_offer_one(client, contest):
+def test_a_changed_text_needs_no_rejudging_and_changed_tests_do(client, contest):
     the_sum(client).fill(points_rule="subtasks", subtask_points="40 60").row(2, subtask="1").row(3, subtask="2").save()
     first = version()
     send(contest)
@@ -243,12 +243,12 @@ def test_a_changed_text_needs_no_rejudging_and_changed_tests_offer_one(client, c
     Form(client, EDIT).fill(text="Add two numbers.").save()
     Form(client, EDIT).fill(title="Addition", **{"starter-java": "class Main {}"}).save()
 
-    assert "Rejudge" not in " ".join(told(client))
+    assert "all verdicts hold" in " ".join(told(client))
     assert "have changed" not in words(client.get("/admin/contest/cup/"))
     assert (version().number, version().problem.title, version().facts.subtasks) == (3, "Addition", first.facts.subtasks)
 
     Form(client, EDIT).row(2, output="5").save()
-    assert "Rejudge A" in " ".join(told(client))
+    assert "all verdicts hold" not in " ".join(told(client))
     Form(client, EDIT).fill(text="Another typo.").save()
     assert "The tests or limits of A have changed." in words(client.get("/admin/contest/cup/"))
     equal()

@@ -229,6 +229,10 @@ def exercise(teacher, *pairs, **fields):
     form.save()
 
 
+def notes(teacher):
+    return words(teacher.get("/admin/contest/cup/problems/A/preview/"))
+
+
 def state(teacher):
     return words(teacher.get(LIST))
 
@@ -248,13 +252,13 @@ def judge_trial(sandbox, folder):
 
 
 @pytest.mark.exhaustive
-def test_the_list_warns_of_an_exercise_that_tests_nothing_and_of_one_without_a_language(teacher):
+def test_pages_tell_of_an_exercise_that_tests_nothing_and_of_one_without_a_language(teacher):
     exercise(teacher, ("sort_days([3, 1])", "None"), ("sort_days([5, 4])", "None"))
-    assert "Full points go to a program in which sort_days does nothing." in state(teacher)
+    assert "Full points go to a program in which sort_days does nothing." in notes(teacher)
     assert not VerificationItem.objects.exists()
 
     Form(teacher, EDIT).row(2, input="sort_days([5])", output="[5]").save()
-    assert "Full points" not in state(teacher)
+    assert "Full points" not in notes(teacher)
     assert "No language is left" not in words(teacher.get("/admin/contest/cup/"))
 
     ContestOptions.objects.update(languages=["java"])
@@ -266,11 +270,11 @@ def test_the_list_warns_of_an_exercise_that_tests_nothing_and_of_one_without_a_l
 @pytest.mark.box
 def test_the_trial_warns_of_calls_that_an_empty_function_passes(teacher, sandbox, tmp_path):
     exercise(teacher, ("days = [1, 3]\nsort_days(days)\ndays", "[1, 3]"), solution=SORTS.code)
-    assert "Full points" not in state(teacher)
+    assert "Full points" not in notes(teacher)
 
     judge_trial(sandbox, tmp_path)
 
-    assert "Full points go to a program in which sort_days does nothing." in state(teacher)
+    assert "Full points go to a program in which sort_days does nothing." in notes(teacher)
     assert "1 as expected" in state(teacher), "The wrong programs are no solutions."
 
 
