@@ -42,12 +42,12 @@ def review_holds() -> None:
     """Look at each hold that a team waits for. Begin the trials that are missing."""
     with one_read():
         held = list(_with_waiting_teams().values_list("lane", flat=True))
-    each_safely(held, partial(_review, may_begin_trial=True), of="holds")
+    each_safely(held, partial(_review, may_wait=True), of="holds")
 
 
 def review_hold(lane: UUID) -> None:
     """Look at one hold at once, after a submission or an answer. If that fails, the sweep does it."""
-    each_safely([lane], partial(_review, may_begin_trial=False), of="holds")
+    each_safely([lane], partial(_review, may_wait=False), of="holds")
 
 
 def answer(assignment: Assignment, findings: Iterable[Finding]) -> None:
@@ -65,7 +65,7 @@ def _teams_jobs() -> QuerySet[Job]:
     return Job.objects.filter(state=JobState.QUEUED, submission__author__isnull=False)
 
 
-def _review(lane: UUID, *, may_begin_trial: bool) -> bool:
+def _review(lane: UUID, *, may_wait: bool) -> bool:
     with one_read():
         waiting = _teams_jobs().filter(lane=lane).exclude(lane__hold="")
         first = waiting.select_related("lane__assignment").order_by("priority", "place").first()
@@ -75,7 +75,7 @@ def _review(lane: UUID, *, may_begin_trial: bool) -> bool:
         review = review_of(assignment)
     if _lacks_trial(review):
         # To open a package can take long, so a team's request leaves that to the sweep.
-        if not may_begin_trial:
+        if not may_wait:
             return False
         # A fault of the storage passes, so it ends this look and not the hold.
         with suppress(PackageUnfit, NothingPromised, VerificationBusy):
@@ -91,7 +91,7 @@ def _review(lane: UUID, *, may_begin_trial: bool) -> bool:
         queue.keep_hold(lane, Hold.DOUBT)
     elif review.version:
         settle_default_python(review.task)
-        queue.end_hold(lane, version=review.version.id, config=review.task.lane.config)
+        queue.end_hold(lane, version=review.version.id, config=review.task.lane.config, may_wait=may_wait)
     return True
 
 

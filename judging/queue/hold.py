@@ -15,13 +15,16 @@ def keep_hold(lane: UUID, cause: Hold) -> None:
         Lane.objects.filter(id=lane).exclude(hold__in=["", cause]).update(hold=cause)
 
 
-def end_hold(lane: UUID, *, version: UUID, config: str) -> None:
-    """Let runners claim a lane's jobs, if it still has the version and configuration that were checked."""
+def end_hold(lane: UUID, *, version: UUID, config: str, may_wait: bool) -> None:
+    """Let runners claim a lane's jobs, if it still has the version and configuration that were checked.
+
+    Unless the caller `may_wait`, nothing happens while another change has the lane.
+    """
     # First, so that no team is judged by a version that the jury has corrected.
     carry_over_lane(lane, reason=WAS_HELD)
     with one_transaction():
         as_checked = Lane.objects.filter(id=lane, config=config).exclude(hold="")
-        locked = as_checked.select_for_update(no_key=True).first()
+        locked = as_checked.select_for_update(no_key=True, skip_locked=not may_wait).first()
         present = present_version(locked) if locked else None
         if present is None or present.id != version:
             return

@@ -111,6 +111,7 @@ def test_a_syntax_error_costs_only_the_tests_of_its_file(course):
     run_tasks()
     confirm(course.jury, course.contest)
     course.wait_for_trial()
+    course.act("answer_doubts")
 
     sent = [SimpleUploadedFile("leap.py", MODEL.encode()), SimpleUploadedFile("bus.py", b"fare = ???")]
     course.send("", file=sent, language="python3")

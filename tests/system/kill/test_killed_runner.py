@@ -136,8 +136,8 @@ def test_nothing_is_lost_stuck_or_judged_twice(lesson, gates, start, clock, monk
     assert "Sample 2" in words(lesson.read(run))
     assert ProblemVersion.objects.filter(problem=lacking.problem).count() == 2
     # The generated tests are then tried with the problem's own solution, which may still be going on.
-    assert Result.objects.filter(submission__verified=None).count() == 4
-    assert Job.objects.filter(state="completed", submission__verified=None).count() == 4
+    assert Result.objects.filter(submission__lane__verification=None).count() == 4
+    assert Job.objects.filter(state="completed", submission__lane__verification=None).count() == 4
     for job in Job.objects.all():
         assert all(one.ended_at <= other.claimed_at for one, other in pairwise(job.delivery_set.all()))
     assert_sound()

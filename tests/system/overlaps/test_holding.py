@@ -14,6 +14,7 @@ from config.shared.database import database_now
 from contests.changes.path import find_effects, make_change
 from contests.models import Activity, Assignment
 from contests.pools.routing import pin
+from contests.problems.holds import review_holds
 from contests.schedule.contest_changes import EndNow, SetTimes
 from contests.schedule.store import Unconfirmed, change_times, count_late
 from judging import queue
@@ -159,6 +160,7 @@ def test_a_change_holds_no_sender_before_its_commit_and_a_trial_never(cup, is_id
     make_change([cup.activity.id], change)
 
     assert len(sent) == 3 - is_idle
+    review_holds()  # The first submission did not wait for the change to end its problem's hold.
     assert factories.claimed(factories.box()).row.submission == sent[0].id
     queue.sweep()
     assert Lane.objects.get().active
