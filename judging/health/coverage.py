@@ -11,8 +11,8 @@ from django.db import connection
 
 from config.shared.hooks import StartupHook
 from judging.health.fallbacks import help_with, is_helped
-from judging.health.waits import AWAY, Work, explain, silence_limits
-from judging.health.why_waiting import Obstacle
+from judging.health.waits import AWAY, Work, explain_coming, silence_limits
+from judging.health.why_waiting import Obstacle, without_holds
 from judging.models import Lane, VersionFacts
 from judging.models.present import HAS_TIME_LIMIT, present_version_id
 from runners.agent.errors import Unavailable
@@ -140,7 +140,7 @@ def ask(works: Iterable[Work]) -> dict[Work, Cover]:
     covers = {}
     for lane, needs, causes, is_offered in rows:
         work = Work(lane, needs)
-        covers[work] = Cover(work, tuple(map(Obstacle, causes)), is_offered)
+        covers[work] = Cover(work, without_holds(causes), is_offered)
     return covers
 
 
@@ -160,7 +160,7 @@ def readiness_of(lanes: Collection[UUID]) -> dict[UUID, Readiness]:
     """Return it for each lane that has a version. A lacking time limit or lacking tests are not the runners' fault."""
     samples = samples_of(lanes)
     found = {}
-    for work, wait in explain(sample.work for sample in samples.values()).items():
+    for work, wait in explain_coming(sample.work for sample in samples.values()).items():
         counts: Counter[str] = Counter()
         for candidate in wait.candidates:
             if candidate.is_able or candidate.fits in {"no limit", "no tests"}:

@@ -2,7 +2,7 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -12,7 +12,7 @@ from django.db import connection
 
 from judging.health.fallbacks import BOTH_ENDS, fallback_words, help_with_jobs
 from judging.health.queries import DEPTH_CAP, RunnerGroup, counted_as, has_stopped_asking, runner_groups
-from judging.health.why_waiting import LACK_OF_RUNNERS, NO_TESTS_YET, Candidate, Need, Obstacle, Strength, Wait, Why
+from judging.health.why_waiting import LACK_OF_RUNNERS, NO_TESTS_YET, Candidate, Need, Obstacle, Strength, Wait, Why, without_holds
 from judging.models import ItemState, Job, Rejudging, RejudgingState
 from judging.models.present import lanes_without_tests
 from judging.rules.states import JobState, Priority
@@ -146,6 +146,12 @@ def explain(works: Iterable[Work], read_groups: ReadGroups = runner_groups) -> d
         answers = [_Answer(*row) for row in cursor.fetchall()]
     groups = read_groups()
     return {Work(answer.lane, answer.needs): _wait_of(answer, groups) for answer in answers}
+
+
+def explain_coming(works: Iterable[Work], read_groups: ReadGroups = runner_groups) -> dict[Work, Wait]:
+    """Do what `explain` does, for submissions that nobody has sent yet. A hold says nothing about their runners."""
+    waits = explain(works, read_groups)
+    return {work: replace(wait, lasting=without_holds(wait.lasting)) for work, wait in waits.items()}
 
 
 def _wait_of(answer: _Answer, groups: Sequence[RunnerGroup]) -> Wait:

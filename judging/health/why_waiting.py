@@ -207,6 +207,10 @@ class Wait:
         return self.reasons()[0]
 
 
+def without_holds(causes: Iterable[str]) -> tuple[Obstacle, ...]:
+    return tuple(Obstacle(cause) for cause in causes if cause not in HOLDS)
+
+
 def strength(need: Need, squads: Iterable[Squad]) -> Strength:
     """The runners that may take this work, added up over squads."""
     match = [squad for squad in squads if matches(squad, need)]

@@ -23,7 +23,7 @@ from judging.health.runner_states import status_of
 from judging.health.server_alerts import is_without_server
 from judging.health.spare_runners import offer_for
 from judging.health.survey import Survey
-from judging.health.waits import Heap, Work, explain
+from judging.health.waits import Heap, Work, explain_coming
 from judging.health.why_waiting import ABOUT_RUNNERS, STEPPED_OVER, WAITS_FOR, Obstacle, WaitsFor, language_title, sentence
 from judging.models import Maintenance
 from judging.models.submissions import PRIVATE_WORK
@@ -315,7 +315,7 @@ def _gaps(survey: Survey) -> Iterator[Gap]:
 def _of_gaps(gaps: Sequence[Gap], waiting: Counter[Gap], problems: Counter[UUID], survey: Survey) -> Iterator[Alert]:
     if not gaps:
         return
-    waits = explain([gap.cover.work for gap in gaps], lambda: survey.groups)
+    waits = explain_coming([gap.cover.work for gap in gaps], lambda: survey.groups)
     reports = Runner.objects.exclude(unfetched={}).order_by().values_list("unfetched", flat=True).distinct()
     unfetched = {version for report in reports for version in report}
 
