@@ -1,5 +1,7 @@
 """Let tests that run inside one transaction judge the submissions to a new problem."""
 
+from importlib import import_module
+
 import pytest
 from django.db import connection
 
@@ -19,3 +21,4 @@ def holds_within_a_test_s_transaction(monkeypatch):
         return receipt
 
     monkeypatch.setattr("contests.submissions.submit.submit_described", submit_and_review)
+    monkeypatch.setattr(import_module("judging.queue.submit"), "submit_described", submit_and_review)

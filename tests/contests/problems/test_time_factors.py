@@ -136,9 +136,9 @@ def test_the_jury_confirms_the_limits_that_teams_then_read(lesson):
 
     assert not form.send(time_factors="python x3", reason="Too slow")
     assert sorted(form.effects) == [
-        "Earlier verdicts stay until you rejudge them. The overview names those whose limit has changed.",
         "No language then has more time in problem C.",
         "Some runners cannot apply factors. Submissions to problems A, B then wait for one that can, in every language.",
+        "Submissions whose limit changes are judged again, on hold.",
         "The time limit of problem A is then 3 s in Python 3 and PyPy 3.",
         "The time limit of problem B is then 2 s in Python 3 and PyPy 3.",
     ]
@@ -206,9 +206,9 @@ def test_only_verdicts_with_another_limit_are_outdated(lesson):
     present = present_versions(Lane.objects.all())
 
     set_time_factors(lesson.contest.id, PYTHON)
-    assert awaiting_rejudge(present) == {lesson.problem.lane_id: 1}
+    assert [sent.lane_id for sent in awaiting_rejudge(present)] == [lesson.problem.lane_id]
     set_time_factors(lesson.contest.id, {"java": 2})
-    assert awaiting_rejudge(present) == {}
+    assert awaiting_rejudge(present) == []
 
 
 @pytest.mark.exhaustive

@@ -81,7 +81,7 @@ def olympiad(cup, monkeypatch):
     scores = {"Guest": 1, "Cheat": 1, "A": 0.9, "B": 0.8, "C": 0.8, "D": 0.6, "E": 0.5, "F": 0.25}
     for name, score in scores.items():
         cup.sent(factories.ParticipantFactory(activity=cup.activity, name=name, ranked=name != "Guest"))
-        cup.judge("Partial", score=score, most=1)
+        cup.judge("Partial", score=100 * score, most=100)
     rulings.disqualify(Participant.objects.get(name="Cheat").id, by="user:1", reason="Copied.")
     Activity.objects.update(closes_at=database_now(), freeze_at=None, thaw_at=None)
     return f"/admin/contests/activity/{cup.activity.id}/publish/"

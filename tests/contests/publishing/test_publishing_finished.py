@@ -114,7 +114,7 @@ def test_the_dialog_names_what_is_not_finished_and_takes_each_override(contest, 
     asked = words(admin.get(page_of(contest)))
     refused = words(admin.post(page_of(contest), {"reason": "over", "despite_open": "on"}))
     assert "Publish although the contest still takes submissions" in asked
-    assert "Publish although not everything has a verdict" in asked
+    assert "Publish although not every result is settled" in asked
     assert "Tick this, or publish later." in refused
     assert not Publication.objects.exists()
 

@@ -29,6 +29,7 @@ from tests import factories
 from tests.support.channel import free_port, serving
 from tests.support.judging import never
 from tests.support.own_runner import OwnRunner, send
+from tests.support.queue import stored
 
 SITE = "https://judge.example"
 OLD = "0.6.9"
@@ -131,7 +132,7 @@ def test_a_crashing_release_is_given_up_only_if_the_present_one_starts(installs,
 
 @pytest.mark.exhaustive
 @pytest.mark.box
-def test_a_runner_judges_through_two_bad_offers_and_then_updates_itself(movable_clock, clock, tmp_path):
+def test_an_old_runner_gets_no_job_through_two_bad_offers_and_then_updates_itself(movable_clock, clock, tmp_path):
     old = tmp_path / "old"
     agent = shutil.copytree(PROJECT / "runners", old / "runners") / "agent/__init__.py"
     agent.write_text(agent.read_text().replace(VERSION, OLD))
@@ -146,17 +147,17 @@ def test_a_runner_judges_through_two_bad_offers_and_then_updates_itself(movable_
     with closing(OwnRunner(port, tmp_path)) as own:
         with offering("0" * 64):
             own.start(*options, code=old)
-            assert own.outcome(send(work, "any text")) == OLD
-            assert "SHA-256 differs" in own.log
+            waiting = send(work, "any text")
+            own.wait_for(lambda: "SHA-256 differs" in own.log)
 
         # This package is not the version that the offer names, so its trial start fails.
         with offering(hashlib.sha256(source_archive()).hexdigest()):
-            assert own.outcome(send(work, "any text")) == OLD
+            own.wait_for(lambda: "it did not start before" in own.log)
             assert own.log.count(f"release 9.0 does not start, so {OLD} goes on") == 1
-            assert "it did not start before" in own.log
+            assert stored(waiting).fence == 0
 
         with serving(port=port):
-            assert own.outcome(send(work, "any text")) == VERSION
+            assert own.outcome(waiting) == VERSION
             assert Runner.objects.get().version == VERSION
             own.kill()
             own.start(*options, code=old)

@@ -148,7 +148,7 @@ class RandomSite:
 
 def assert_candidates_are_those_of_the_claims_rule(works):
     runners = {str(runner.id): runner for runner in queries.with_contact(Runner.objects.all())}
-    for work, wait in waits.explain(works).items():
+    for work, wait in waits.explain_coming(works).items():
         with connection.cursor() as cursor:
             cursor.execute("SELECT id::text, fits FROM judge_runners_for(%s, %s)", work)
             matching = [(key, fits) for key, fits in cursor.fetchall() if not queries.has_stopped_asking(runners[key])]
