@@ -1,4 +1,4 @@
-"""Let tests that run inside one transaction judge the submissions to a new problem."""
+"""Let tests judge the submissions to a new problem."""
 
 from importlib import import_module
 
@@ -6,7 +6,7 @@ import pytest
 from django.db import connection
 
 from contests.problems.holds import review_hold
-from judging.models import Submission
+from judging.models import Lane, Submission
 from judging.queue.submit import submit_described
 
 
@@ -22,3 +22,8 @@ def holds_within_a_test_s_transaction(monkeypatch):
 
     monkeypatch.setattr("contests.submissions.submit.submit_described", submit_and_review)
     monkeypatch.setattr(import_module("judging.queue.submit"), "submit_described", submit_and_review)
+
+
+def leave_out_trials():
+    """Let every problem judge teams at once, in a test that has no runner for the jury's solutions."""
+    Lane.objects.update(hold="")

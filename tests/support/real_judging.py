@@ -20,6 +20,7 @@ from runners.agent.rules.details import details
 from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox.memfd import Blob
 from tests import factories
+from tests.support.holds import leave_out_trials
 from tests.support.judging import never
 from tests.support.statements import zipped
 
@@ -59,6 +60,7 @@ def really_judged(cup, isolated_box, toolchains, tmp_path):
         form = {"problem": "B", "language": "python3", "code": source, "key": uuid4().hex}
         assert cup.browser(Role.TEAM).post("/contests/cup/submit", form).status_code == 302
         runner = factories.box(problem_types=(TYPE,))
+        leave_out_trials()
         job = factories.claimed(runner).row
         attached = {"details": json.dumps(details(judgement)).encode(), **engine.evidence.attachments()}
         stored = tuple((role, factories.stored_file(data, name=role, uploaded_by=runner.id).id) for role, data in attached.items())

@@ -19,6 +19,7 @@ from runners.agent.packages import icpc
 from tests import factories
 from tests.support.contest_api import Tool, changes
 from tests.support.dropping import archive
+from tests.support.holds import leave_out_trials
 from tests.support.levels import first_in_gate
 from tests.support.reading import texts
 
@@ -50,8 +51,7 @@ def use_package(files):
     for model in (Problem, Lane):
         model.objects.update(problem_type=package.problem_type)
     packages.replace(Assignment.objects.get(), package, kept)
-    # These tests have no runner for the trial of a checker.
-    Lane.objects.update(hold="")
+    leave_out_trials()
 
 
 def judged(cup, team, verdict, *subtasks, most):

@@ -16,6 +16,7 @@ from contests.submissions.short_messages import shortened
 from judging.models import present_version
 from tests import factories
 from tests.support import dropping
+from tests.support.holds import leave_out_trials
 from tests.support.levels import first_in_gate
 from tests.support.reading import texts, words
 from tests.support.runs import ADD, SUM
@@ -44,6 +45,7 @@ def submitted(lesson, *, compilation):
     """Submit to B, report a failed sample that is full of the secret, and return the submission's address."""
     form = {"problem": "B", "language": "python3", "code": f"{ADD}# {compilation}", "key": compilation}
     assert lesson.browser.post("/contests/school/submit", form).status_code == 302
+    leave_out_trials()
     job = lesson.runner.claim()
     printed = {"input": stream("1 2\n"), "expected": stream("3\n"), "output": stream(SECRET), "error": stream(SECRET)}
     attached = {

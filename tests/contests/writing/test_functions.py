@@ -23,7 +23,6 @@ from contests.writing.functions.checks import call_fault
 from contests.writing.functions.package_files import SHIPPED
 from contests.writing.tests_writer import settings_of, write_settings, write_tests
 from judging import queue
-from judging.models import Lane
 from judging.queue import Report
 from runners.agent.packages.features import FEATURES, FUNCTION_CALLS
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
@@ -35,6 +34,7 @@ from runners.models import Runner
 from tests import factories
 from tests.support import converted_problems, needs
 from tests.support.dropping import drop
+from tests.support.holds import leave_out_trials
 from tests.support.reading import attributes, texts, words
 from tests.support.writing import Form
 from tests.support.written_problems import compute, files, our_runner, package_in, version
@@ -372,7 +372,7 @@ def test_a_function_exercise_is_computed_judged_shown_and_dropped_elsewhere(cont
     assert set(attributes(page, "#id_language option", "value")) - {""} <= {"python3"}
     code = f"{DEF}print('thinking')\n    return max(days + [0])"
     assert pupil.post("/contests/cup/submit", {"problem": "A", "language": "python3", "code": code, "key": uuid4().hex}).status_code == 302
-    Lane.objects.update(hold="")  # This test leaves out the trial.
+    leave_out_trials()
     assert not isinstance(queue.claim(older.id), queue.ClaimedJob)
     shown = words(pupil.get(report_judged(sandbox, package_in(tmp_path / "judged"), code)))
     assert "Expected -2, but your function returned 0." in shown
