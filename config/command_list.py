@@ -17,7 +17,7 @@ GROUPS: Mapping[str, Mapping[str, str]] = {
         "doctor": "Check the installation",
         "backup": "Save the database and all files in one ZIP file",
         "restore": "Restore a backup into an empty installation",
-        "adopt_storage": "Go on after the stored files were lost for good",
+        "adopt_storage": "Make this server's file storage the site's",
     },
     "Manage operators": {
         "createsuperuser": "Make an operator's account with all permissions",

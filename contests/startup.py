@@ -20,10 +20,12 @@ from contests.submissions import retention
 from contests.submissions.export_files import remove_old_exports
 from contests.submissions.rejudge_outdated import note_other_code, rejudge_outdated
 from contests.tasks.alerts import alerts_of_tasks
+from contests.tasks.missing_files import give_up_tasks, waiting_tasks
 from judging.health.alerts import ALERTS
 from judging.health.coverage import COMING_CONTESTS, EXPECTED_WORK, PATIENT_LANES
 from judging.health.fleets import AWAITED_POOLS
 from judging.health.given_up import SETTLED
+from judging.health.missing_files import TASKS, Tasks
 from judging.health.needs import FORECASTS
 from judging.health.spare_runners import NEEDED_WORKERS
 from judging.ledger import covered
@@ -34,6 +36,7 @@ from judging.text import many
 covered.TABLES += audited.TABLES
 ALERTS.add(alerts_of_contests)
 ALERTS.add(alerts_of_tasks)
+TASKS.add(Tasks(waiting_tasks, give_up_tasks))
 TROUBLES.add(holds.troubles)
 HOLD_REVIEWS.add(holds.review_hold)
 SETTLED.add(Q(submission__manual_verdict__isnull=False))

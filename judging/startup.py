@@ -14,6 +14,7 @@ from judging.health.watch import note_alerts, tell_receivers
 from judging.models.answers import forget_old_answers
 from judging.models.tokens import keep_tokens
 from judging.queue import close_if_drained, forget_gone, learn_abilities, verify, work_off
+from judging.queue.missing_files import resume_found
 from judging.queue.pause_failing import pause_failing
 from judging.queue.periodic import ENDING_LEASES, FINDING_ALERTS
 from judging.queue.process_outcome import process_left_over
@@ -43,6 +44,7 @@ PERIODIC.add(Periodic(Every.SWEEP, forget_gone, "forgetting gone members of flee
 PERIODIC.add(Periodic(Every.SWEEP, learn_abilities, "noting what fleets can judge"))
 PERIODIC.add(Periodic(Every.SWEEP, time_starts, "timing the starts of fleets"))
 PERIODIC.add(Periodic(Every.REAP, _remove_uploads, "removing unused uploads"))
+PERIODIC.add(Periodic(Every.REAP, resume_found, "looking for missing files"))
 PERIODIC.add(Periodic(Every.WATCH, correct_future_times, "correcting times in the future"))
 PERIODIC.add(Periodic(Every.WATCH, note_alerts, FINDING_ALERTS))
 PERIODIC.add(Periodic(Every.WATCH, tell_receivers, "sending alerts"))

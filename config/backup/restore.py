@@ -52,6 +52,13 @@ def restore_backup(file: Path, *, replace: bool) -> tuple[Manifest, list[str]]:
     return manifest, sorted(name for name, digest in others.items() if stored.digest(name) != digest)
 
 
+def storage_id() -> str:
+    """Return the id that the present database wants in its storage's marker, if it has one."""
+    with postgres.session() as database:
+        has_table = "judging_storagemarker" in column(database, _TABLES)
+        return "".join(column(database, "SELECT text FROM judging_storagemarker")) if has_table else ""
+
+
 @contextmanager
 def _removed_on_failure(new_files: list[str]) -> Iterator[None]:
     """No row names these files until the dump is loaded, so nothing else would remove them."""

@@ -17,7 +17,7 @@ from config.backup import history, stored
 from config.disk import least_room
 from config.doctor.judging import finding_of
 from judging.errors import Refusal
-from judging.files.blobs import blob_name, local_path
+from judging.files.blobs import blob_name, local_path, start_of
 from judging.files.presence import MARKER, REMEDY, UNREADABLE, why_away
 from judging.health.server_alerts import disk_alerts
 from judging.health.survey import Survey
@@ -67,8 +67,7 @@ def check_storage() -> Iterator[checks.CheckMessage]:
 def _read_marker() -> Iterator[checks.CheckMessage]:
     """Quote the storage's own error. The alert does not, because anybody can read `health`."""
     try:
-        with default_storage.open(MARKER) as stream:
-            stream.read(1)
+        start_of(MARKER)
     except Exception as error:
         yield checks.Error(f"The file {MARKER} cannot be read: {error}", "Remove this cause.", id="assize.storage")
 

@@ -1,6 +1,7 @@
 """Begin and end the attempts at a task. procrastinate calls a deferred task a job."""
 
 import errno
+from contextlib import nullcontext
 from datetime import timedelta
 from typing import Any
 
@@ -11,6 +12,7 @@ from procrastinate.jobs import Job, Status
 from contests.tasks.definition import Queue, TryAgain, task_named
 from contests.tasks.library import app, result_of
 from contests.tasks.limits import Killed
+from contests.tasks.missing_files import MustWait, postpone, waiting_for_files
 from contests.tasks.tables import rows
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
 
@@ -34,7 +36,9 @@ def perform(job: Job) -> None:
     task = task_named(job.task_name)
     if task is None:
         raise Refusal("This version of Assize does not know the task.")
-    task(**_arguments_of(job))
+    # Mail needs no storage.
+    with nullcontext() if task.queue is Queue.MAIL else waiting_for_files(job.id, job.task_kwargs):
+        task(**_arguments_of(job))
 
 
 def end(job: Job, error: Exception | None) -> None:
@@ -46,6 +50,8 @@ def end(job: Job, error: Exception | None) -> None:
         [(now,)] = held
         if error is None:
             result_of(app().job_manager.finish_job(job, Status.SUCCEEDED, delete_job=True))
+        elif isinstance(error, MustWait):
+            postpone(job.id, error)
         elif _is_final(error) or job.attempts + 1 >= ATTEMPTS:
             _fail(job, error)
         else:

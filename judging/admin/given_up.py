@@ -1,20 +1,23 @@
-"""The one button that judges given-up jobs again: all, or those of the runner that an alert names."""
+"""The buttons that give up the work that waits for missing files, and that judge given-up jobs again."""
 
 from collections.abc import Iterable
 from functools import cached_property
 from typing import Any
+from uuid import UUID
 
+from django import forms
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404
 
 from config.shared.admin.decorators import dialog_action
-from config.shared.admin.forms import NoteForm
+from config.shared.admin.forms import ActionForm, NoteForm
 from config.shared.admin.options import BaseAdmin
 from config.shared.signing import actor
 from judging import rejudging
-from judging.health import queries
+from judging.health import missing_files, queries
 from judging.models import Job
+from judging.queue.missing_files import give_up_missing
 from judging.rules.states import Priority
 from judging.text import identifier, listed, many
 from runners.models import Runner
@@ -49,10 +52,28 @@ class JudgeGivenUpForm(NoteForm):
             yield f"These are only the ones that failed{self.scope}."
 
 
+class GiveUpMissingForm(ActionForm):
+    """Say how much work waits. What begins to wait while the dialog is open is not given up unseen."""
+
+    seen = forms.CharField(widget=forms.HiddenInput)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.jobs = [miss.id for miss in missing_files.waiting_jobs()]
+        self.tasks = [miss.id for miss in missing_files.waiting_tasks()]
+        self.initial["seen"] = " ".join([*self.jobs, *self.tasks])
+
+    def get_refusal(self) -> str:
+        return "" if self.jobs or self.tasks else "Nothing waits for a missing file."
+
+    def get_summary(self) -> Iterable[object]:
+        yield f"This ends {missing_files.counted(len(self.jobs), len(self.tasks))}."
+
+
 class GivenUpActionMixin(BaseAdmin):
     """The part of the jobs' pages that is about jobs without a verdict."""
 
-    actions_list: Any = ["judge_given_up"]
+    actions_list: Any = ["judge_given_up", "give_up_missing"]
 
     def get_actions_list(self, request: HttpRequest) -> list[Any]:
         """The button stands above the list, and only while there are such jobs."""
@@ -81,3 +102,18 @@ class GivenUpActionMixin(BaseAdmin):
         )
         rejudging.begin(submissions, by=actor(request), wanted=wanted)
         return f"Judging {many(len(submissions), 'submission')} again."
+
+    @dialog_action(
+        description="Give up work with missing files",
+        permissions=[missing_files.GIVE_UP],
+        help_text="Do this only if the files are lost for good. The submissions get no verdict and use no try, "
+        "and their teams are asked to send them again.",
+        form_submit_text="Give them up",
+        form_class=GiveUpMissingForm,
+        site_wide=True,
+    )
+    def give_up_missing(self, request: HttpRequest, obj: None, form: GiveUpMissingForm) -> str:
+        seen = set(form.cleaned_data["seen"].split())
+        jobs = give_up_missing([UUID(job) for job in form.jobs if job in seen], by=actor(request))
+        tasks = sum(each.give_up([task for task in form.tasks if task in seen]) for each in missing_files.TASKS)
+        return f"Gave up {missing_files.counted(jobs, tasks)}."

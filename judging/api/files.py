@@ -26,7 +26,7 @@ from judging.files.blobs import local_path
 from judging.files.presence import FOLDER, open_for_runner
 from judging.files.uploads import BLOCK, OCTETS, keep_all
 from judging.models import StoredFile
-from judging.queue.lost_files import open_sent_file
+from judging.queue.missing_files import open_sent_file
 from judging.transactions import let_go
 
 SHOWN_INLINE = frozenset({"text/plain", "image/png", "image/jpeg"})

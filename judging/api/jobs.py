@@ -19,8 +19,10 @@ from judging.errors import MalformedRequest, Refusal, StorageUnavailable, Unproc
 from judging.notify import Poll
 from judging.queue import Nothing
 from judging.queue.claim import waits_for
-from judging.queue.report import check_lease
+from judging.queue.missing_files import set_aside_if_missing
+from judging.queue.report import Reported, check_lease
 from judging.queue.tests_done import Run
+from judging.rules.states import JobState
 from judging.text import identifier
 
 
@@ -100,7 +102,11 @@ class JobViewSet(ProtocolViewSet):
                 raise
         else:
             token = said.pop("token")
-            reported = queue.report(held, queue.Report(**said), token=token, runner=runner)
+            report = queue.Report(**said)
+            if not report.judged and set_aside_if_missing(held, token=token, runner=runner):
+                reported = Reported(None, JobState.QUEUED, duplicate=False)
+            else:
+                reported = queue.report(held, report, token=token, runner=runner)
         return Response(reused(serializers.ReportedSerializer).to_representation(reported))
 
     @extend_schema(operation_id="renewLeases", responses={200: serializers.BatchAnswerSerializer, 422: None})

@@ -20,6 +20,7 @@ from judging.errors import RunnerNotApproved, StorageUnavailable
 from judging.notify import Fits
 from judging.queue import Answer, Nothing, Silence
 from judging.queue.claim import waits_for
+from judging.queue.missing_files import set_aside_if_missing
 from judging.text import storable
 from judging.transactions import storage_refusal
 from runners import channel_keys
@@ -120,9 +121,12 @@ class Database:
                 raise Barred
             return Handed(run, messages.write(job_frame(answer, registry=self.registry)))
         except Exception as error:
-            # While the storage is away, all runners together would soon use up the job's deliveries. Once an undone delivery
+            is_of_storage = isinstance(error, StorageUnavailable)
+            if is_of_storage and set_aside_if_missing(run.job, token=run.token, runner=self.who.runner):
+                raise
+            # While the storage fails, all runners together would soon use up the job's deliveries. Once an undone delivery
             # counts, the end of the lease gives the job back instead.
-            if not isinstance(error, StorageUnavailable) or answer.row.refunds < settings.LIMITS.free_refunds:
+            if not is_of_storage or answer.row.refunds < settings.LIMITS.free_refunds:
                 queue.undo_delivery(run.job, token=run.token)
             raise
 

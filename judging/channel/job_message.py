@@ -13,7 +13,7 @@ from judging.files.images.job_image import image_for
 from judging.files.images.manifest import digest_of
 from judging.models import Lane, ProblemVersion, StoredFile, SubmissionFile
 from judging.queue import ClaimedJob
-from judging.queue.lost_files import open_sent_file
+from judging.queue.missing_files import open_sent_file
 from judging.queue.runner_locks import runners_lock
 from judging.text import instant
 from runners.channel_keys import slug_of
@@ -57,7 +57,7 @@ def job_frame(job: ClaimedJob, *, registry: str) -> messages.Job:
 
 
 def _require_whole(file: StoredFile, *, job: UUID, runner: UUID) -> None:
-    """Raises NotFound after giving the job up, and StorageUnavailable, for which the caller spares the job's leases."""
+    """Raises NotFound after setting the job aside, and StorageUnavailable, for which the caller spares the job's leases."""
     try:
         open_sent_file(file, job=job, runner=runner).close()
     except StorageBusy as away:

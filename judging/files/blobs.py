@@ -1,11 +1,12 @@
 """Stored content: each file is named by its hash, in Django's default storage."""
 
 import errno
+import hashlib
 import os
 import shutil
 import tempfile
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from datetime import timedelta
 from pathlib import Path
 from typing import IO
@@ -24,6 +25,9 @@ from judging.rules.states import JobState
 from judging.transactions import one_transaction
 
 log = structlog.get_logger()
+START_BYTES = 100
+LARGEST_HASHED = 64 * 1024**2
+"""To read more would keep a runner's request waiting for too long."""
 
 
 def blob_name(sha256: str) -> str:
@@ -35,6 +39,41 @@ def open_file(stored: StoredFile) -> IO[bytes]:
     """The content, to be closed by the caller. Raises StorageUnavailable."""
     with storage():
         return default_storage.open(blob_name(stored.sha256))
+
+
+def open_checked(sha256: str) -> IO[bytes] | None:
+    """Return the content, which the caller closes, or None if it is missing, damaged or unreadable."""
+    # Each kind of storage has its own exceptions.
+    with suppress(Exception), ExitStack() as stack:
+        content = stack.enter_context(default_storage.open(blob_name(sha256)))
+        digest = hashlib.sha256()
+        for chunk in content.chunks():
+            digest.update(chunk)
+        if digest.hexdigest() == sha256:
+            content.seek(0)
+            stack.pop_all()
+            return content
+    return None
+
+
+def is_whole(stored: StoredFile) -> bool:
+    """Return False if this file is missing, damaged or unreadable. Of a very large one, only the size is compared."""
+    if stored.size_bytes > LARGEST_HASHED:
+        with suppress(Exception), default_storage.open(blob_name(stored.sha256)) as large:
+            return bool(large.size == stored.size_bytes)
+        return False
+    content = open_checked(stored.sha256)
+    if content is not None:
+        content.close()
+    return content is not None
+
+
+def start_of(name: str) -> bytes:
+    """Return a file's first bytes, with one request to a bucket. Raises the storage's own exceptions."""
+    if read_start := getattr(default_storage, "read_start", None):
+        return bytes(read_start(name, START_BYTES))
+    with default_storage.open(name) as content:
+        return bytes(content.read(START_BYTES))
 
 
 def has_content(stored: StoredFile) -> bool:

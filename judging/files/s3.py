@@ -7,6 +7,7 @@ from contextlib import closing
 from typing import Any
 
 from botocore.config import Config
+from botocore.exceptions import ClientError
 from django.core.files import File
 from storages.backends.s3 import S3Storage
 
@@ -52,6 +53,17 @@ class BucketStorage(S3Storage):
         opened = File(io.BufferedReader(RangeReader(lazy.obj), BLOCK), name)
         opened.size = lazy.size
         return opened
+
+    def read_start(self, name: str, length: int) -> bytes:
+        """Ask only with GET, whose refusal names its cause, unlike that of a HEAD. Raises FileNotFoundError."""
+        try:
+            answer = self.bucket.Object(self._normalize_name(name)).get()
+        except ClientError as error:
+            if error.response["Error"]["Code"] in {"NoSuchKey", "404"}:
+                raise FileNotFoundError(name) from error
+            raise
+        with closing(answer["Body"]) as body:
+            return bytes(body.read(length))
 
 
 class RangeReader(io.RawIOBase):

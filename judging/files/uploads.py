@@ -14,12 +14,13 @@ from uuid import UUID
 
 from django.conf import settings
 from django.core.files import File
+from django.core.files.base import ContentFile
 from django.core.files.storage import default_storage
 
 from config.shared.database import Clock
 from judging.errors import ChecksumMismatch, FileRequired, PayloadTooLarge, Refusal, StorageUnavailable
-from judging.files.blobs import blob_name, local_path, lock, overwrite, remove_unless_referred_to, storage, sync_folder
-from judging.files.presence import FOLDER, in_time, last_known, open_checked, require_storage, require_storage_for_rows, why_away
+from judging.files.blobs import blob_name, local_path, lock, open_checked, overwrite, remove_unless_referred_to, storage, sync_folder
+from judging.files.presence import FOLDER, in_time, last_known, require_storage, require_storage_for_rows, why_away
 from judging.models import StoredFile
 from judging.text import storable
 from judging.transactions import one_transaction
@@ -27,6 +28,7 @@ from judging.transactions import one_transaction
 BLOCK = 64 * 1024
 OCTETS = "application/octet-stream"
 NAME_LENGTH = 255
+PROBE = f"{FOLDER}/probe"
 
 _MEDIA_TYPE = re.compile(r"[a-z0-9][a-z0-9.+-]*/[a-z0-9][a-z0-9.+-]*", re.IGNORECASE | re.ASCII)
 _MEDIA_TYPE_LENGTH = 127
@@ -113,16 +115,20 @@ class Draft:
     def _upload_unless_whole(self) -> None:
         """Send the content to a storage elsewhere. That also repairs a damaged or unreadable copy."""
         self.flush()
-        with suppress(Exception):
-            if content := open_checked(self.sha256):
-                content.close()
-                return
+        if content := open_checked(self.sha256):
+            content.close()
+            return
         with storage():
             self._upload()
 
     def _upload(self) -> None:
         self._file.seek(0)
-        overwrite(blob_name(self.sha256), File(self._file))
+        try:
+            overwrite(blob_name(self.sha256), File(self._file))
+        except Exception:
+            with suppress(OSError):
+                refusal_note().write_text(str(self.size))
+            raise
 
     def flush(self) -> None:
         """Write what is still in memory: only then does a full disk refuse it. Raises StorageUnavailable."""
@@ -192,7 +198,7 @@ def _why_unwritable() -> str | None:
         _try_storage()
         return None
     if local_path(FOLDER) is None:
-        return "The file storage takes no file: check its address, bucket and keys, and this server's disk."
+        return "The file storage takes no file: check the bucket's quota, its address and keys, and this server's disk."
     return "The file storage takes no file: its disk may be full."
 
 
@@ -202,10 +208,24 @@ def _try_storage() -> None:
         with _new_draft() as draft:
             Path(draft.name).unlink()
             draft.write(b"?")
-        # A new site has no marker yet that would show its bucket to be there.
-        if local_path(FOLDER) is None and not last_known().marker:
-            with suppress(FileNotFoundError):
-                default_storage.listdir(FOLDER)
+        if refusal_note().exists():
+            _try_bucket()
+
+
+def refusal_note() -> Path:
+    """Return the file that has the size of a write that the bucket has refused. All processes of a machine see it."""
+    return settings.DATA_DIR / "bucket-refuses"
+
+
+def _try_bucket() -> None:
+    """A full bucket still answers reads, and may take a file that is smaller than the refused one."""
+    size = 1
+    with suppress(OSError, ValueError):
+        size = min(int(refusal_note().read_text()), BLOCK)
+    overwrite(PROBE, ContentFile(bytes(size)))
+    refusal_note().unlink(missing_ok=True)
+    with suppress(Exception):  # Teams can submit without the right to delete.
+        default_storage.delete(PROBE)
 
 
 def clean_name(text: str) -> str:

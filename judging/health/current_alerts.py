@@ -9,6 +9,7 @@ from config.db_backend import call
 from judging.health import (
     clock,
     late_jobs,
+    missing_files,
     old_runners,
     queue_alerts,
     runner_alerts,
@@ -29,6 +30,7 @@ UNCHECKED = Kind("unchecked", Mend.SERVER, "the-server-is-in-trouble", measured_
 SOURCES = (
     server_alerts.of_servers,
     work_alerts.of_work,
+    missing_files.of_missing_files,
     runner_alerts.of_runners,
     old_runners.of_releases,
     unequal_judges.of_judges,

@@ -63,7 +63,8 @@ SELECT f.id, f.name, f.tags, s.gets_work,
         SELECT FROM judging_lane l, judge_waiting_needs(l.id) w, judge_obstacles(l.id, w.needs, %(silent)s, %(connected)s) o (causes)
         WHERE l.active AND l.paused_at IS NULL AND judge_shares_pool(l.pools, f.tags)
             -- No new member would remove these.
-            AND o.causes <> '{}' AND NOT o.causes && '{external off,no tests,no limit,no time limit,trial,doubt}') ELSE false END,
+            AND o.causes <> '{}'
+            AND NOT o.causes && '{external off,no tests,no limit,no time limit,trial,doubt,missing file}') ELSE false END,
     f.member_due_at IS NOT NULL, coalesce(f.member_due_at <= judge_now(), false)
 FROM runners_runner f LEFT JOIN judging_installation i ON i.id = 1, LATERAL (
     SELECT f.state = 'approved' AND f.paused_at IS NULL AND coalesce(i.level, 'open') = 'open' AS is_open) a, LATERAL (

@@ -10,14 +10,12 @@ from django.contrib.postgres.aggregates import ArrayAgg
 from django.db.models import Count, Exists, F, Max, Min, OuterRef, Q, QuerySet
 
 from config.shared.hooks import StartupHook
-from judging.files import blob_name
 from judging.health.coverage import WITH_LANGUAGES
 from judging.health.queries import GIVEN_UP_WITHIN
-from judging.models import Delivery, Job, StoredFile
+from judging.models import Delivery, Job
 from judging.models.submissions import PRIVATE_WORK
 from judging.rules.failures import GIVEN_UP_FOR_LOST_FILE
 from judging.rules.states import JobState
-from judging.text import identifier
 from runners.agent.errors import WRONG_LANGUAGE
 from runners.agent.packages import output_only
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
@@ -76,14 +74,6 @@ def given_up(condition: Q) -> tuple[GivenUp, ...]:
     return tuple(
         GivenUp(slug, jobs, first_at, last_at, frozenset(lanes), *causes) for slug, jobs, first_at, last_at, lanes, *causes in counted
     )
-
-
-def lost_files(lanes: Iterable[UUID]) -> list[str]:
-    """Return where the files belong for whose loss jobs of these lanes are still given up."""
-    jobs = unsettled(Job.objects.filter(lane__in=list(lanes), state=JobState.FAILED, reason=GIVEN_UP_FOR_LOST_FILE))
-    files = [identifier(_member(extra, "lostFile")) for extra in jobs.values_list("result__extra", flat=True)]
-    digests = StoredFile.objects.filter(id__in=[file for file in files if file]).values_list("sha256", flat=True)
-    return sorted({blob_name(sha256) for sha256 in digests})
 
 
 def _has_wrong_language(problem_type: str, props: str, extra: str) -> bool:

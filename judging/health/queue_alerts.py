@@ -11,7 +11,7 @@ from django.utils.text import capfirst
 from config.shared.database import is_recent
 from config.shared.registry import Every
 from judging.health.alerts import AUDIT_LATE, FRESH, SWEEP_LATE, Alert, Kind, Mend, as_sentence, measured_again, shortened, source
-from judging.health.given_up import given_up, given_up_lately, lost_files
+from judging.health.given_up import given_up, given_up_lately
 from judging.health.runner_alerts import offering_to_judge_again, with_given_up_jobs
 from judging.health.survey import Survey
 from judging.ledger.audit import shown
@@ -119,9 +119,8 @@ def of_failures(survey: Survey) -> Iterator[Alert]:
             cause = f"The runners had too little memory for {many(failed.out_of_room, 'job')}."
             remedy = MORE_MEMORY
         if failed.with_lost_file:
-            lost = listed(lost_files(failed.lanes))
-            cause = f"For {many(failed.with_lost_file, 'job')}, a submitted file is missing or damaged in the file storage: {lost}."
-            remedy = "Copy that from files/ of a backup"
+            cause = f"For {many(failed.with_lost_file, 'job')}, a file is missing or damaged in the file storage."
+            remedy = "Copy it from files/ of a backup"
         works = [work for work in survey.expected if work.lane in failed.lanes]
         place = listed(f"{work.problem} of {work.title}" for work in works)
         if place and len(failed.lanes) > 1:
@@ -133,7 +132,8 @@ def of_failures(survey: Survey) -> Iterator[Alert]:
             f"{remedy}, then choose Judge given-up jobs again.",
             subject=failed.problem,
             cause=cause,
-            red=survey.now - failed.last_at < FRESH,
+            # An operator who has given jobs up needs no alarm about that.
+            red=survey.now - failed.last_at < FRESH and failed.with_lost_file < failed.jobs,
             since=failed.first_at,
             filter="state__exact=failed",
             concerns=failed.lanes,

@@ -21,6 +21,7 @@ from judging.health.receivers import Address, Reached
 from judging.health.server_alerts import DATABASE, away_alert, note_server
 from judging.health.survey import Survey
 from judging.models import Receiver
+from judging.queue.missing_files import resume_found
 from judging.queue.periodic import FINDING_ALERTS, run_periodic, take_turn
 from judging.transactions import one_read, one_transaction
 
@@ -104,6 +105,7 @@ def check_storage() -> None:
     """Renew what this process's claims know of the storage. The runners' server has no other way to raise its alert."""
     cause = why_away()
     incidents.record_storage(away_alert(cause) if cause else None)
+    resume_found()
 
 
 class Watcher:

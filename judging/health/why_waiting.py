@@ -28,6 +28,8 @@ class Obstacle(StrEnum):
     """Its problem is doubtful. The jury corrects the problem, or says that it is right."""
     TRIAL = "trial"
     """Its problem is new, and is first tried with the jury's own programs."""
+    MISSING_FILE = "missing file"
+    """A server cannot read one of its files. It goes on when the file is back, unless an operator gives it up."""
     EXTERNAL_OFF = "external off"
     """The work is external, and external judging is switched off for the installation."""
     NO_TESTS = "no tests"
@@ -78,6 +80,7 @@ WAITS_FOR = {
     Obstacle.DRAINING: WaitsFor.PAUSE,
     Obstacle.PAUSED: WaitsFor.PAUSE,
     Obstacle.EXTERNAL_OFF: WaitsFor.PAUSE,
+    Obstacle.MISSING_FILE: WaitsFor.PAUSE,
     Obstacle.DOUBT: WaitsFor.PROBLEM,
     Obstacle.TRIAL: WaitsFor.PROBLEM,
     Obstacle.NO_TESTS: WaitsFor.PROBLEM,
@@ -99,7 +102,7 @@ LASTING = frozenset(WAITS_FOR)
 HOLDS = frozenset({Obstacle.DOUBT, Obstacle.TRIAL})
 URGENT = LASTING - {Obstacle.DRAINING, Obstacle.TRIAL}
 """The causes that pages show in red."""
-STEPPED_OVER = HOLDS | frozenset({Obstacle.NO_TESTS, Obstacle.NO_LIMIT, Obstacle.TOO_OLD, Obstacle.NO_LANGUAGE})
+STEPPED_OVER = HOLDS | frozenset({Obstacle.MISSING_FILE, Obstacle.NO_TESTS, Obstacle.NO_LIMIT, Obstacle.TOO_OLD, Obstacle.NO_LANGUAGE})
 """Under these causes, later jobs of the same lane go first. Under the other lasting ones, the whole line stands still."""
 
 
@@ -322,6 +325,7 @@ _WORDS = {
     Obstacle.NO_POOL: "No approved runner for {kind} serves the pool {pools}.",
     Obstacle.DOUBT: "Its problem is doubtful, and gives no verdict until the jury has answered.",
     Obstacle.TRIAL: "Its problem is new. Judging begins once its checker and a correct solution were tried.",
+    Obstacle.MISSING_FILE: "One of its files is missing or damaged. It goes on by itself when the server can read that file.",
     Obstacle.NO_TESTS: NO_TESTS_YET,
     Obstacle.NO_LIMIT: "The problem has no time limit. Set one in the contest's list of problems, and judging begins.",
     Obstacle.ALL_PAUSED: "{paused} paused, and no other runner that could judge it is responding.",

@@ -183,6 +183,8 @@ def _sorted_heaps(gaps: Sequence[Gap], behind: Sequence[Alert], survey: Survey) 
     others = []
     # Private work that waits is cancelled soon, which has an alert of its own.
     for heap in (heap for heap in survey.heaps if heap.wait.need.problem_type not in PRIVATE_WORK):
+        if Obstacle.MISSING_FILE in heap.wait.lasting:
+            continue
         gap = next((gap for gap in gaps_by_lane[heap.lane] if gap.holds_up(heap)), None)
         is_helped = _is_helped(heap, survey)
         if gap and (is_helped or not gap.is_helped or not heap.oldest_of_teams):

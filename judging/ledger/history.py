@@ -95,6 +95,8 @@ _CAUSES = {
     Cause.OPERATOR: "An operator returned it to the queue.",
     Cause.SILENT: "The runner was connected and silent for too long.",
     Cause.KEY_REPLACED: "The runner was given another key for the channel.",
+    Cause.FILE_MISSING: "The server could not read one of its files.",
+    Cause.FILE_LOST: "An operator gave it up, because one of its files is missing.",
     Cause.EXHAUSTED: "Its leases are used up.",
 }
 

@@ -227,7 +227,7 @@ class Delivery(models.Model):
     `runner` has no constraint in the database: a forgotten runner's history stays. Nor has `job`: it would cost every
     claim a look, and the audit of everything compares each delivery with the ledger. judging/rules/failures.py decides `failure`.
     `tests_done`, `tests`, `tested_at` and `runs` follow from no record (judging/queue/tests_done.py). Giving way sets `tested_at` too.
-    Nor do `is_fallback` and `fallback_fleet`, because the ledger knows no pools.
+    Nor do `is_fallback` and `fallback_fleet`, because the ledger knows no pools, nor the three columns about a missing file.
     """
 
     token = models.UUIDField(
@@ -293,6 +293,14 @@ class Delivery(models.Model):
         help_text="The fleet of a fallback's runner. Its tries at the job still count when that member has left.",
     )
 
+    missing_file = models.UUIDField(null=True, editable=False, help_text="The file of the job that a server could not read.")
+    missed_by = models.TextField(null=True, editable=False, help_text="That server.")
+    missed_at = models.DateTimeField(
+        null=True,
+        editable=False,
+        help_text="When that server last tried in vain. While this is set, no runner gets the job.",
+    )
+
     class Meta:
         ordering = ["job", "fence"]
         verbose_name = "lease"
@@ -304,6 +312,7 @@ class Delivery(models.Model):
             models.Index(name="delivery_by_runner", fields=["runner", "-claimed_at"]),
             # Few among many: each claim looks for its runner's.
             models.Index(name="delivery_failed", fields=["runner", "ended_at"], condition=~Q(failure="")),
+            models.Index(name="delivery_missed", fields=["job"], condition=Q(missed_at__isnull=False)),
         ]
 
     def __str__(self) -> str:

@@ -15,6 +15,7 @@ from judging.files import run_outputs
 from judging.models import Delivery, Job, LedgerRecord, Outcome, OutcomeKind, ProblemVersion
 from judging.queue.fallback_leases import return_from_fallback
 from judging.queue.lock import LockedThread, is_of_fallback, lock_job
+from judging.queue.missing_files import set_aside_if_missing
 from judging.queue.process_outcome import NO_RESULT, is_live, report_in
 from judging.queue.public_reasons import public_reason
 from judging.queue.reap import cancel_over_limit, end_overdue
@@ -194,11 +195,13 @@ def finish(job: UUID, *, runner: UUID, token: UUID | None, output: bytes, in_cou
 
 
 def fail(job: UUID, *, runner: UUID, token: UUID | None, output: bytes, error: str, key: bytes = b"") -> None:
-    """The run failed: the job does, with the runner's reason. No other runner tries, unless this one is a fallback.
+    """The run failed: the job does, with the runner's reason. No other runner tries, unless this one is a fallback or a file is missing.
 
     When contact had been lost its words are kept, and an outcome may still come. Raises StorageUnavailable.
     """
     token = token or last_delivery(job, runner)
+    if set_aside_if_missing(job, token=token, runner=runner):
+        return
     with one_read():
         is_fallback = is_of_fallback(token)
     if is_fallback:

@@ -11,7 +11,7 @@ class JobState(StrEnum):
 
     QUEUED = "queued"
     """Waits for a runner; no runner holds it. A claim of its thread's head makes it running; an operator
-    may cancel it, a rejudge may supersede it, and a claim that finds its deliveries used up fails it."""
+    may cancel it or give it up for a lost file, a rejudge may supersede it, and a claim that finds its deliveries used up fails it."""
 
     RUNNING = "running"
     """Held by exactly one runner under one lease token. A report completes it; a release, an expired
@@ -125,6 +125,8 @@ class Cause(StrEnum):
     EXHAUSTED = "deliveries used up"
     SILENT = "contact with the runner was lost"
     KEY_REPLACED = "channel key replaced"
+    FILE_MISSING = "the server cannot read one of its files"
+    FILE_LOST = "given up for a lost file"
 
 
 class Priority(IntEnum):

@@ -222,7 +222,7 @@ def _counted(row: JobRow, *, cause: str, at: datetime, reason: str | None = None
 
 
 def _free(row: JobRow, *, cause: str) -> JobRow:
-    """Back to the queue with the delivery given back out of one of the two free budgets."""
+    """Back to the queue with the delivery given back."""
     return let_go(row)._replace(state=JobState.QUEUED, deliveries=row.deliveries - 1, reason=cause)
 
 
@@ -256,14 +256,25 @@ def expired(row: JobRow, move: Move) -> JobRow:
     return _out_of_contact(row, move)
 
 
-def requeued(row: JobRow, move: Move) -> JobRow:
-    """Taken back for a cause other than the deadline; a revocation and an operator never fail a job."""
-    cause = Cause(str(move.data["cause"]))
-    if cause is Cause.EXHAUSTED:
+def _given_up_waiting(row: JobRow, move: Move, cause: Cause) -> JobRow:
+    """A waiting job fails when its deliveries are used up, or when an operator says that its file is lost."""
+    if cause is Cause.FILE_LOST:
+        require(row.state is JobState.QUEUED, "given up while not queued")
+        words = f"Cannot be judged: {move.data['reason']}"
+    else:
         require(row.state is JobState.QUEUED and row.deliveries >= row.cap, "given up with deliveries left")
         words = give_up_reason(row, cause=row.reason or cause)
-        return row._replace(state=JobState.FAILED, finished_at=move.at, reason=words)
+    return row._replace(state=JobState.FAILED, finished_at=move.at, reason=words)
+
+
+def requeued(row: JobRow, move: Move) -> JobRow:
+    """Taken back for a cause other than the deadline; a revocation, a return by an operator and a missing file never fail a job."""
+    cause = Cause(str(move.data["cause"]))
+    if cause in {Cause.EXHAUSTED, Cause.FILE_LOST}:
+        return _given_up_waiting(row, move, cause)
     require_lease(row, move)
+    if cause is Cause.FILE_MISSING:
+        return _free(row, cause=cause.value)
     if cause is Cause.UNDONE:
         require(not row.heard, "a delivery that was heard cannot be undone")
         return _lost(row, move, cause=cause.value)

@@ -4,19 +4,24 @@
 -- its next job in an index, so that a claim steps over all jobs with the same needs at once.
 -- For a program of the jury's own, a star stands in the place of the space (is_of_jury.sql).
 -- After a runner had too little memory for the job, the text ends with MIB and the room that it asks for (least_room.sql).
+-- A job that waits for a missing file has needs of its own, which keep it from every runner (is_held.sql).
 CREATE OR REPLACE FUNCTION judge_needs(p_job uuid) RETURNS text LANGUAGE plpgsql STABLE AS $$
 DECLARE
     job record;
     named text;
     room text := '';
     mark text := ' ';
+    misses_file boolean;
 BEGIN
     SELECT j.version_id, j.fence, s.props, s.author, l.problem_type INTO job
         FROM judging_job j JOIN judging_submission s ON s.id = j.submission_id JOIN judging_lane l ON l.id = j.lane_id WHERE j.id = p_job;
     IF job.fence > 0 THEN
-        -- Through JSON, because an early migration calls this function before the column exists.
-        SELECT coalesce('MIB' || max((to_jsonb(d)->>'needs_mib')::integer), '') INTO room
-            FROM judging_delivery d WHERE d.job_id = p_job;
+        -- Through JSON, because an early migration calls this function before the columns exist.
+        SELECT coalesce('MIB' || max((to_jsonb(d)->>'needs_mib')::integer), ''), bool_or(to_jsonb(d)->>'missed_at' IS NOT NULL)
+            INTO room, misses_file FROM judging_delivery d WHERE d.job_id = p_job;
+        IF misses_file THEN
+            RETURN job.version_id || '*MISSING';
+        END IF;
     END IF;
     -- A job that generates tests needs only its type, unless its plan is too new for some runners. Nobody can judge its version,
     -- so the needs say what the job does, in capitals, which no language has.

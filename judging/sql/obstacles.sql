@@ -12,6 +12,9 @@ DECLARE
     asking text[];
     room integer := judge_least_room(p_lane, p_needs);
 BEGIN
+    IF substr(p_needs, 37) = '*MISSING' THEN
+        RETURN '{missing file}';
+    END IF;
     SELECT l.problem_type, l.external, judge_is_held(l.hold, p_needs) AS is_held,
             array_remove(ARRAY[
                 nullif(i.level::text, 'open'),

@@ -1,16 +1,17 @@
 -- The runners and fleets that no longer get this job as a fallback.
 --
 -- A fallback's leases are not counted against the job, so only these limits keep a job that breaks every runner from going round
--- for ever. A runner gets a job twice. A fleet gets it five times in all, because it replaces its members. Every lease counts here.
+-- for ever. A runner gets a job twice. A fleet gets it five times in all, because it replaces its members. Every lease counts here,
+-- unless the server missed a file.
 CREATE OR REPLACE FUNCTION judge_out_of_tries(p_job uuid) RETURNS uuid[] LANGUAGE plpgsql STABLE AS $$
 DECLARE
     runners uuid[];
     fleets uuid[];
 BEGIN
     runners := ARRAY(SELECT d.runner_id FROM judging_delivery d
-        WHERE d.job_id = p_job AND d.is_fallback GROUP BY d.runner_id HAVING count(*) >= 2);
+        WHERE d.job_id = p_job AND d.is_fallback AND d.missed_by IS NULL GROUP BY d.runner_id HAVING count(*) >= 2);
     fleets := ARRAY(SELECT d.fallback_fleet FROM judging_delivery d
-        WHERE d.job_id = p_job AND d.fallback_fleet IS NOT NULL GROUP BY d.fallback_fleet HAVING count(*) >= 5);
+        WHERE d.job_id = p_job AND d.fallback_fleet IS NOT NULL AND d.missed_by IS NULL GROUP BY d.fallback_fleet HAVING count(*) >= 5);
     IF fleets = '{}' THEN
         RETURN runners;
     END IF;

@@ -6,7 +6,8 @@ from pathlib import Path
 
 from contests.tasks import Queue, TryAgain, limited, scratch, task
 from judging.errors import Refusal
-from judging.models import Installation
+from judging.files import open_file
+from judging.models import Installation, StoredFile
 
 
 def lines(folder, name):
@@ -46,3 +47,8 @@ def fail(*, folder, how, times=99):
     if how == "memory":
         limited(bytearray, 3 * 1024**3)
     raise {"refusal": Refusal, "passing": TryAgain, "bug": KeyError}[how]("It does not work.")
+
+
+@task(Queue.IMPORTS)
+def read_file(*, file):
+    open_file(StoredFile.objects.get(id=file)).close()

@@ -10,11 +10,11 @@ from django.core.management.base import BaseCommand
 
 from config.backup.archive import verified
 from config.backup.failures import explained, lost_files
-from config.backup.restore import restore_backup
+from config.backup.restore import restore_backup, storage_id
 from config.backup.stored import note_backup
 from config.launch import add_data_option
 from config.shared.registry import AFTER_RESTORE
-from judging.files.presence import adopt_storage, why_away
+from judging.files.presence import REMEDY, mark_restored, why_away
 from judging.text import many
 
 
@@ -35,13 +35,14 @@ class Command(BaseCommand):
     def handle(self, *, file: Path, replace: bool, **_: Any) -> None:
         """An audit that is not equal ends the process with its own exit code."""
         with explained("The restore did not finish"):
+            replaced_id = storage_id()
             manifest, lost = restore_backup(file, replace=replace)
         made = f"{manifest.made_at.astimezone(UTC):%Y-%m-%d %H:%M} UTC"
         self.stdout.write(f"Loaded the database of {made} and {many(len(manifest.files), 'file')}.")
         call_command("migrate", verbosity=0, stdout=self.stdout, stderr=self.stderr)
-        # A backup has no marker, and the site's oldest files may have been lost before it was made.
-        if why_away() and manifest.files:
-            adopt_storage()
+        mark_restored(replaced_id=replaced_id)
+        if cause := why_away():
+            self.stdout.write(f"The restored site does not accept this server's storage yet. {cause} {REMEDY}")
         # Before the audit, which can end the process.
         for work in AFTER_RESTORE:
             if words := work():

@@ -168,6 +168,7 @@ CURES = {
     Obstacle.CLOSED: ("Open maintenance", MAINTENANCE, "judging.view_installation"),
     Obstacle.DRAINING: ("Open maintenance", MAINTENANCE, "judging.view_installation"),
     Obstacle.EXTERNAL_OFF: ("Open maintenance", MAINTENANCE, "judging.view_installation"),
+    Obstacle.MISSING_FILE: ("Open health", "health", "judging.view_job"),
     Obstacle.NO_TYPE: ("Open runners", RUNNERS, "runners.view_runner"),
     Obstacle.NO_FLAG: ("Open runners", RUNNERS, "runners.view_runner"),
     Obstacle.NO_POOL: ("Open runners", RUNNERS, "runners.view_runner"),

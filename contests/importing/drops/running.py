@@ -18,7 +18,7 @@ from contests.models.drops import IN_PROGRESS
 from contests.tasks import Queue, scratch, task
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
 from judging.files import blob_name, open_file
-from judging.files.blobs import local_path
+from judging.files.blobs import is_whole, local_path
 from judging.models import StoredFile
 from judging.transactions import one_transaction
 
@@ -120,6 +120,9 @@ def _run(drop: Drop, *, is_agreed: bool = False, turn: Turn | None = None) -> No
 @contextmanager
 def _on_disk(file: StoredFile) -> Iterator[Path]:
     """Provide a stored file as a path. An open file would share its position with the processes that read the problems."""
+    # Otherwise a damaged upload would be refused as its sender's mistake.
+    if not is_whole(file):
+        raise FileNotFoundError(blob_name(file.sha256))
     if local := local_path(blob_name(file.sha256)):
         yield local
         return

@@ -39,7 +39,7 @@ def require_place(due: Due, record: Record, kind: RecordType) -> None:
 def require_actor(record: Record, kind: RecordType, tale: Tale | None) -> None:
     """Require that a record of the holder names the holder. Raises Illegal."""
     holder: object
-    # The server ends a job whose file it has lost, and gives no verdict. Release 0.9.0 named the holder there.
+    # In release 0.10.0, the server ended a job whose file it missed, and gave no verdict.
     if kind is RecordType.REPORTED and record.actor == "system" and record.data.get("unjudgeable") and not record.data.get("judged"):
         return
     if record.type in BY_THE_HOLDER:

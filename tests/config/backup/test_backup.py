@@ -19,7 +19,7 @@ from contests.webhooks.sending import send_due
 from contests.webhooks.upkeep import alerts_of_webhooks
 from judging import files, queue
 from judging.files import presence, run_outputs, uploads
-from judging.files.blobs import blob_name, local_path
+from judging.files.blobs import blob_name, local_path, start_of
 from judging.files.garbage import remove_unattached
 from judging.health import incidents
 from judging.health.alerts import Alert
@@ -250,17 +250,18 @@ def test_lost_files_fail_both_commands_but_the_rest_is_saved(file, elsewhere):
         assert Submission.objects.count() == 1
 
 
-def test_a_restore_marks_its_storage_although_the_oldest_files_were_lost(elsewhere, tmp_path):
-    rows = [files.store([b"%d" % number], name="a.py", most_bytes=2) for number in range(presence.OLDEST + 1)]
-    for row in rows[:-1]:
-        default_storage.delete(blob_name(row.sha256))
-    with pytest.raises(CommandError):
-        run("backup", tmp_path / "backup.zip")
+@pytest.mark.parametrize("marker", [None, b"0123"])
+def test_a_restore_writes_the_id_of_its_backup_but_replaces_no_other_sites(elsewhere, tmp_path, marker):
+    files.store([b"1"], name="a.py", most_bytes=2)
+    own = start_of(presence.MARKER)
+    run("backup", tmp_path / "backup.zip")
 
     with elsewhere():
-        with pytest.raises(CommandError, match="Everything else is restored"):
-            restored(tmp_path / "backup.zip")
-        assert presence.why_away() is None
+        if marker:
+            default_storage.save(presence.MARKER, ContentFile(marker))
+        restored(tmp_path / "backup.zip")
+        assert start_of(presence.MARKER) == (marker or own)
+        assert presence.why_away() == (marker and presence.FOREIGN)
 
 
 def test_a_restore_that_fails_takes_back_only_the_files_that_it_added(file, elsewhere, monkeypatch):

@@ -5,12 +5,16 @@ from datetime import timedelta
 import pytest
 from django.db import transaction
 
-from contests.tasks import Queue, attempts, status, why_tasks_wait
+from contests.tasks import Queue, attempts, missing_files, status, why_tasks_wait
 from contests.tasks.library import app, result_of
 from contests.tasks.tables import rows
 from contests.tasks.worker import Worker
+from judging import files
+from judging.health.missing_files import of_missing_files
+from judging.health.survey import Survey
 from judging.models import Installation, Maintenance
-from tests.support.sample_tasks import fail, lines, note_priority
+from tests.support.operating import store_in
+from tests.support.sample_tasks import fail, lines, note_priority, read_file
 from tests.support.tasks import run_tasks, waiting_tasks
 
 pytestmark = [pytest.mark.django_db, pytest.mark.quick]
@@ -100,3 +104,49 @@ def test_a_person_who_waits_is_told_why(tmp_path):
 
     Installation.objects.create(level=Maintenance.CLOSED)
     assert why_tasks_wait().startswith("Maintenance has paused")
+
+
+@pytest.fixture
+def needed(settings, tmp_path):
+    """The path of a stored file that a waiting task reads."""
+    store_in(settings, tmp_path / "files")
+    kept = files.store([b"content"], name="a.txt", most_bytes=10)
+    read_file.defer(file=str(kept.id))
+    return tmp_path / "files" / files.blob_name(kept.sha256)
+
+
+def attempt_now():
+    """Return the status and the counted attempts of each task afterwards."""
+    rows("UPDATE procrastinate_jobs SET scheduled_at = NULL RETURNING id")
+    job = attempts.take(list(Queue), worker=result_of(app().job_manager.register_worker()))
+    try:
+        attempts.perform(job)
+    except Exception as error:
+        attempts.end(job, error)
+    else:
+        attempts.end(job, None)
+    return rows("SELECT status, attempts FROM procrastinate_jobs")
+
+
+@pytest.mark.parametrize("is_all_away", [False, True])
+def test_a_task_waits_for_its_file_without_using_an_attempt(needed, tmp_path, is_all_away):
+    gone = tmp_path / "files" if is_all_away else needed
+    gone.rename(tmp_path / "aside")
+
+    for _ in range(attempts.ATTEMPTS + 1):
+        assert attempt_now() == [("todo", 0)]
+    headlines = [alert.headline for alert in of_missing_files.find(Survey())]
+    assert headlines == ([] if is_all_away else ["1 background task waiting for a missing or damaged file."])
+
+    (tmp_path / "aside").rename(gone)
+    assert attempt_now() == []
+
+
+def test_an_operator_gives_up_a_task_whose_file_is_lost(needed):
+    needed.unlink()
+    attempt_now()
+
+    assert missing_files.give_up_tasks([miss.id for miss in missing_files.waiting_tasks()]) == 1
+
+    assert attempt_now() == [("failed", 1)]
+    assert reasons() == [missing_files.GIVEN_UP]

@@ -404,7 +404,7 @@ def test_a_storage_that_fails_keeps_nothing(api, storage):
     refused(api.upload(), 503, "storage.unavailable")
 
     assert not StoredFile.objects.exists()
-    assert "file storage" in refused(api.get("health"), 503, "storage.unavailable")["detail"]
+    assert "storage cannot be read" in refused(api.get("health"), 503, "storage.unavailable")["detail"]
 
 
 @contextmanager

@@ -1,4 +1,4 @@
-"""A folder and a bucket get the same faults. Only a storage that is away stops the work, and it ends no job."""
+"""A folder and a bucket get the same faults. Only a storage that is away stops the work, and no fault ends a job."""
 
 import errno
 import io
@@ -12,6 +12,7 @@ from unittest.mock import Mock
 
 import pytest
 from django.core.files.storage import FileSystemStorage
+from django.core.management import CommandError
 from django.db import connections
 
 from config import folders
@@ -25,12 +26,13 @@ from judging import files, queue
 from judging.api.errors import refusal_of
 from judging.errors import StorageUnavailable
 from judging.files import blob_name, presence, run_outputs
-from judging.files.presence import EMPTY, FOREIGN, MARKER, UNMARKED, UNREADABLE, why_away
+from judging.files.presence import FOREIGN, MARKER, UNMARKED, UNREADABLE, why_away
 from judging.health.server_alerts import STORAGE, of_servers
 from judging.health.survey import Survey
 from judging.health.watch import check_storage as periodic_check
 from judging.health.watch import note_alerts
 from judging.models import Incident, Job, StorageMarker, StoredFile, present_version
+from judging.transactions import joint_transaction
 from tests import factories
 from tests.support import dropping
 from tests.support.bucket import serving_bucket
@@ -129,30 +131,28 @@ def damage(place, _stack):
     (place.path / name_of(SENT)).write_bytes(SENT.upper())
 
 
-def forbid_oldest(place, stack):
-    oldest = name_of(PACKAGE)
-    stack.enter_context(refusing(place, lambda name: name == oldest and FORBIDDEN))
-
-
 def forbid_sent(place, stack):
     sent = name_of(SENT)
     stack.enter_context(refusing(place, lambda name: name == sent and FORBIDDEN))
 
 
 def forbid_marker(place, stack):
-    names = {MARKER, name_of(PACKAGE)}
-    stack.enter_context(refusing(place, lambda name: name in names and FORBIDDEN))
+    stack.enter_context(refusing(place, lambda name: name == MARKER and FORBIDDEN))
 
 
-def drop_marker(place, _stack):
-    (place.path / MARKER).unlink()
+def drop_marker(place, stack):
+    marker = place.path / MARKER
+    stack.callback(marker.write_bytes, marker.read_bytes())
+    marker.unlink()
 
 
 def take_away(place, stack):
     stack.enter_context(another_storage(place))
 
 
-def mark_as_foreign(place, _stack):
+def mark_as_foreign(place, stack):
+    if (place.path / MARKER).exists():
+        drop_marker(place, stack)
     (place.path / MARKER).write_text("0123\n")
 
 
@@ -166,26 +166,23 @@ def leave_drafts(place, _stack):
 
 # The answer to the download of a submitted file, the state of its job, and whether claims and uploads go on.
 WORKS = ("200", "running", True)
-GIVEN_UP = ("404 not_found", "failed", True)
-RETRIED = ("503 storage.unavailable", "running", True)
+ASIDE = ("404 not_found", "queued", True)
+UNACCEPTED = ("200", "running", False)
 AWAY = ("503 storage.busy", "running", False)
 FAULTS = {
-    # name: the faults, what happens, and the alert's cause for a folder and for a bucket
-    "one file lost": ([lose], GIVEN_UP, None, None),
-    "one file damaged": ([damage], GIVEN_UP, None, None),
-    "one file unreadable": ([forbid_sent], RETRIED, None, None),
-    "the oldest unreadable": ([forbid_oldest], WORKS, None, None),
-    "the oldest unreadable, one lost": ([forbid_oldest, lose], GIVEN_UP, None, None),
-    "the oldest unreadable, one lost, no marker": ([forbid_oldest, lose, drop_marker], GIVEN_UP, None, None),
-    "the oldest and the marker archived": ([forbid_marker], WORKS, None, None),
-    "only the marker lost": ([drop_marker], WORKS, None, None),
-    "only the marker foreign": ([mark_as_foreign], WORKS, None, None),
-    "everything away": ([take_away], AWAY, EMPTY, UNMARKED),
-    "everything answers 403": ([answer_all(FORBIDDEN)], AWAY, UNREADABLE, UNREADABLE),
-    "everything answers 404": ([answer_all(MISSING)], AWAY, UNMARKED, UNMARKED),
-    "everything answers 500": ([answer_all(BROKEN)], AWAY, UNREADABLE, UNREADABLE),
-    "a second server with its own storage": ([take_away, leave_drafts], AWAY, UNMARKED, UNMARKED),
-    "the storage of another site": ([take_away, mark_as_foreign], AWAY, FOREIGN, FOREIGN),
+    # name: the faults, what happens, and the alert's cause
+    "one file lost": ([lose], ASIDE, None),
+    "one file damaged": ([damage], ASIDE, None),
+    "one file unreadable": ([forbid_sent], ASIDE, None),
+    "the marker unreadable": ([forbid_marker], UNACCEPTED, UNREADABLE),
+    "only the marker lost": ([drop_marker], UNACCEPTED, UNMARKED),
+    "only the marker foreign": ([mark_as_foreign], UNACCEPTED, FOREIGN),
+    "everything away": ([take_away], AWAY, UNMARKED),
+    "everything answers 403": ([answer_all(FORBIDDEN)], AWAY, UNREADABLE),
+    "everything answers 404": ([answer_all(MISSING)], AWAY, UNMARKED),
+    "everything answers 500": ([answer_all(BROKEN)], AWAY, UNREADABLE),
+    "a second server with its own storage": ([take_away, leave_drafts], AWAY, UNMARKED),
+    "the storage of another site": ([take_away, mark_as_foreign], AWAY, FOREIGN),
 }
 
 
@@ -199,23 +196,6 @@ def listing(place):
 
 
 @only_a_folder
-@pytest.mark.parametrize(("unreadable", "expected"), [([SENT], GIVEN_UP), ([SENT, PACKAGE], AWAY)])
-def test_a_file_without_read_permission_is_lost_only_if_others_can_be_read(place, api, unreadable, expected):
-    factories.submission(factories.work(package=store(PACKAGE)), source=store(SENT))
-    job = api.claim()
-    names = set(map(name_of, unreadable))
-
-    def deny(name):
-        if name in names:
-            raise PermissionError(errno.EACCES, "denied")
-
-    with refusing(place, deny):
-        answer = download(api, job["files"][0]["fileId"])
-
-    assert (answer, Job.objects.get().state) == expected[:2]
-
-
-@only_a_folder
 def test_a_new_process_whose_check_times_out_keeps_the_servers_alert(place, monkeypatch):
     store(SENT)
     with another_storage(place):
@@ -223,13 +203,12 @@ def test_a_new_process_whose_check_times_out_keeps_the_servers_alert(place, monk
         restart()
         monkeypatch.setattr(presence, "in_time", Mock(side_effect=TimeoutError))
 
-        assert causes() == [EMPTY]
+        assert causes() == [UNMARKED]
 
 
 @pytest.mark.parametrize("name", FAULTS)
 def test_what_a_fault_does_to_jobs_uploads_and_the_alert(place, api, api_2, name):
-    faults, (answer, state, goes_on), *of_each_kind = FAULTS[name]
-    cause = of_each_kind[isinstance(place, Bucket)]
+    faults, (answer, state, goes_on), cause = FAULTS[name]
     work = factories.work(package=store(PACKAGE))
     for content in (SENT, WAITING):
         factories.submission(work, source=store(content))
@@ -243,6 +222,7 @@ def test_what_a_fault_does_to_jobs_uploads_and_the_alert(place, api, api_2, name
 
         assert download(api, sent) == answer
         assert Job.objects.get(id=job["jobId"]).state == state
+        periodic_check()
         place.touches.clear()
         assert api_2.post("runner/jobs/claim", {}).status_code == (200 if goes_on else 204)
         assert place.touches == []
@@ -332,24 +312,32 @@ def test_first_files_that_come_together_agree_on_one_id(place):
     assert (place.path / MARKER).read_text().strip() == StorageMarker.objects.get().text
 
 
-def test_a_site_without_files_ignores_what_an_earlier_site_has_left(place):
+def test_a_new_site_never_takes_the_storage_of_another(place):
     place.path.mkdir()
-    place.path.with_name(".files-used").touch()
     (place.path / MARKER).write_text("0123\n")
 
-    assert causes() == []
-    store(PACKAGE)
+    with pytest.raises(StorageUnavailable):
+        store(PACKAGE)
 
-    assert (place.path / MARKER).read_text().strip() == StorageMarker.objects.get().text != "0123"
+    assert causes() == [FOREIGN]
+    assert (place.path / MARKER).read_text() == "0123\n"
 
 
-def test_on_an_upgrade_any_file_proves_the_storage_and_later_only_the_oldest(place):
-    rows = [factories.stored_file(b"%d" % number) for number in range(2 * presence.OLDEST + 1)]
-    kept = rows.pop(presence.OLDEST)
-    for row in rows:
-        (place.path / blob_name(row.sha256)).unlink()
+def test_a_first_file_that_is_rolled_back_leaves_a_storage_that_works(place):
+    with pytest.raises(ZeroDivisionError), joint_transaction():
+        store(PACKAGE).size_bytes / 0
+    assert not StorageMarker.objects.exists()
+
+    store(SENT)
+
+    assert (place.path / MARKER).read_text().strip() == StorageMarker.objects.get().text
+
+
+def test_on_an_upgrade_only_the_first_server_that_finds_a_file_gets_the_marker(place):
+    lost, kept = factories.stored_file(b"lost"), factories.stored_file(b"kept")
+    (place.path / blob_name(lost.sha256)).unlink()
     with another_storage(place):
-        assert why_away()
+        assert why_away() == UNMARKED
         assert not StorageMarker.objects.exists()
 
     assert why_away() is None
@@ -358,6 +346,22 @@ def test_on_an_upgrade_any_file_proves_the_storage_and_later_only_the_oldest(pla
     (place.path / MARKER).unlink()
     assert (place.path / blob_name(kept.sha256)).exists()
     assert why_away() == UNMARKED
+
+
+def test_a_full_bucket_is_an_alert_until_it_takes_a_file_again(storage, settings, transactional_db):
+    pytest.importorskip("storages")
+    settings.DATA_DIR = storage.parent
+    with serving_bucket(storage) as server:
+        settings.STORAGES = settings.STORAGES | {"default": server.storage}
+        store(PACKAGE)
+        server.refuse = lambda method, key: method == "PUT" and FORBIDDEN
+        with pytest.raises(StorageUnavailable):
+            store(SENT)
+        assert "quota" in causes()[0]
+
+        server.refuse = lambda method, key: None
+
+        assert causes() == []
 
 
 def test_a_storage_that_is_too_full_for_its_marker_stops_no_claim(place, api, monkeypatch):
@@ -384,15 +388,23 @@ def test_a_slow_storage_stops_no_claim(place, api):
         answer.set()
 
 
-def test_after_the_loss_of_all_files_the_operator_goes_on_with_one_command(place, api):
+def test_adopting_says_what_is_lacking_asks_and_makes_a_new_id(place, api, monkeypatch):
     factories.submission(source=store(SENT))
     job = api.claim()
-    assert "Nothing was changed" in run("adopt_storage")
+    old_id = StorageMarker.objects.get().text
     shutil.rmtree(place.path)
     assert download(api, job["files"][0]["fileId"]) == "503 storage.busy"
+    monkeypatch.setattr("builtins.input", lambda _: "")
+    with pytest.raises(CommandError, match="Nothing was changed"):
+        run("adopt_storage")
+    assert not place.path.exists()
 
-    assert "now the site's" in run("adopt_storage")
+    monkeypatch.setattr("builtins.input", lambda _: "yes")
+    said = run("adopt_storage")
 
+    assert name_of(SENT) in said
+    assert "1 job will wait" in said
+    assert StorageMarker.objects.get().text != old_id
     assert download(api, job["files"][0]["fileId"]) == "404 not_found"
     assert api.upload().status_code == 201
     assert causes() == []
@@ -409,18 +421,6 @@ def test_an_empty_folder_is_not_made_again_while_the_alert_stands(place):
 
 
 @only_a_folder
-def test_a_wrong_folder_that_is_mounted_while_the_alert_stands_does_not_count(place):
-    store(PACKAGE)
-    shutil.rmtree(place.path)
-    periodic_check()
-
-    for name in ("incoming", "ab"):
-        (place.path / name).mkdir(parents=True)
-
-    assert why_away() == UNMARKED
-
-
-@only_a_folder
 def test_another_server_of_the_machine_shows_the_alert_and_does_not_end_it(place, settings):
     store(PACKAGE)
     own, settings.DATA_DIR = settings.DATA_DIR, Path("/srv/second")
@@ -431,8 +431,8 @@ def test_another_server_of_the_machine_shows_the_alert_and_does_not_end_it(place
     periodic_check()
     note_alerts()
 
-    assert causes() == [EMPTY]
-    assert "(/srv/second), and it hands out no job" in Incident.objects.get(cause=EMPTY).words
+    assert causes() == [UNMARKED]
+    assert "(/srv/second), and it hands out no job" in Incident.objects.get(cause=UNMARKED).words
 
 
 @only_a_folder

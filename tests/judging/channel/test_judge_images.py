@@ -22,7 +22,6 @@ from judging.files import blob_name, collect_unattached
 from judging.files.images import IMAGE_TYPE, job_image
 from judging.files.images.manifest import digest_of
 from judging.models import ImageBlob, JudgeImage, ProblemVersion, StoredFile
-from judging.rules.failures import GIVEN_UP_FOR_LOST_FILE
 from tests import factories
 from tests.judging.channel.pushing import a_manifest, ask, package, push_blob, put
 from tests.support import needs
@@ -405,4 +404,4 @@ def test_a_damaged_submission_never_enters_an_image(hall, key, problem):
     told = hall.connect(hall.runner(problem_types=(IMAGE_TYPE,))).ask("ready")
 
     assert told["uuid"] == str(behind)
-    assert stored(damaged).reason == GIVEN_UP_FOR_LOST_FILE
+    assert (stored(damaged).state, stored(damaged).deliveries) == ("queued", 0)

@@ -1,0 +1,108 @@
+"""A job whose file a server cannot read waits aside, until the file is back or an operator gives the job up.
+
+The lease that met the fault notes it, and is not counted. judging/sql/needs.sql reads that note.
+"""
+
+import functools
+from collections.abc import Iterable
+from datetime import timedelta
+from typing import IO
+from uuid import UUID
+
+import structlog
+from django.db.models import F, Q, QuerySet
+
+from config.shared.database import Clock, recent
+from judging.errors import NotFound
+from judging.files.blobs import is_whole, open_checked
+from judging.files.presence import this_server, wait_if_away, why_away
+from judging.models import Delivery, Job, Lane, StoredFile, Thread
+from judging.queue.lock import lock_job
+from judging.queue.reroute import announce_work_of
+from judging.rules.failures import LOST_FILE
+from judging.rules.states import Cause, JobState, RecordType
+from judging.transactions import one_read, one_transaction
+
+log = structlog.get_logger()
+SERVER_GONE = timedelta(minutes=1)
+"""A server tries its missing files every ten seconds. After it has not done so for this long, any other server decides."""
+
+
+def misses() -> QuerySet[Delivery]:
+    """Return the last lease of each job that waits for a file."""
+    return Delivery.objects.filter(missed_at__isnull=False, job__state=JobState.QUEUED)
+
+
+def open_sent_file(file: StoredFile, *, job: UUID, runner: UUID) -> IO[bytes]:
+    """Return the checked content of a file of the held job's submission, which the caller closes.
+
+    Raises StorageBusy while the storage is away, and NotFound after setting the job aside.
+    """
+    if content := open_checked(file.sha256):
+        return content
+    wait_if_away()
+    _set_aside(job, file, runner=runner)
+    raise NotFound("The server cannot read this file. The job has gone back to the queue, and waits for it.")
+
+
+def set_aside_if_missing(job: UUID, *, token: UUID | None, runner: UUID) -> bool:
+    """Call this before a lease's failure is counted. Return True if a missing file explains it, and the job now waits."""
+    held = Job.objects.filter(id=job, token=token, runner=runner)
+    needed = held.values("submission__files__file").union(held.values("version__package"), held.values("version__image__blobs__file"))
+    with one_read():
+        files = list(StoredFile.objects.filter(id__in=needed))
+    missing = next((file for file in files if not is_whole(file)), None)
+    return missing is not None and _set_aside(job, missing, runner=runner)
+
+
+def _set_aside(job: UUID, file: StoredFile, *, runner: UUID) -> bool:
+    log.error("file_missing", job=str(job), file=str(file.id))
+    with one_transaction():
+        locked = lock_job(job)
+        row = locked.jobs[job]
+        if row.state is not JobState.RUNNING or row.runner != runner or row.outcome is not None:
+            return False
+        Delivery.objects.filter(job=job, fence=row.fence).update(missing_file=file.id, missed_by=this_server(), missed_at=Clock())
+        locked.end_lease(job, RecordType.REQUEUED, actor="system", cause=Cause.FILE_MISSING)
+        locked.write()
+    return True
+
+
+def resume_found() -> None:
+    """Let the jobs go on whose files this server can read.
+
+    The server that has missed a file decides, for as long as it works. Otherwise a job would go round while servers disagree.
+    """
+    own = Q(missed_by=this_server())
+    with one_read():
+        waiting = list(misses().filter(own | ~recent("missed_at", SERVER_GONE)).values_list("job", "missing_file"))
+        if not waiting or why_away():
+            return
+        misses().filter(own).update(missed_at=Clock())
+        files = StoredFile.objects.in_bulk([file for _, file in waiting])
+    is_back = functools.cache(is_whole)
+    for job, file in waiting:
+        if file not in files or is_back(files[file]):
+            _resume(job)
+
+
+def _resume(job: UUID) -> None:
+    with one_transaction():
+        locked = lock_job(job)
+        misses().filter(job=job).update(missed_at=None)
+        # This makes the trigger compute the needs again (judging/sql/keep_needs.sql).
+        Thread.objects.filter(id=locked.thread.id).update(head=F("head"))
+        announce_work_of(Lane.objects.filter(id=locked.jobs[job].lane))
+
+
+def give_up_missing(jobs: Iterable[UUID], *, by: str) -> int:
+    """End those of these jobs that still wait for a file, and return their number."""
+    ended = 0
+    for job in jobs:
+        with one_transaction():
+            locked = lock_job(job)
+            if misses().filter(job=job).update(missed_at=None):
+                locked.move(job, RecordType.REQUEUED, actor=by, cause=Cause.FILE_LOST, reason=LOST_FILE)
+                locked.write()
+                ended += 1
+    return ended
