@@ -45,6 +45,12 @@ DATABASE_URL = env.str("DATABASE_URL", "")
 EMBEDDED = not DATABASE_URL or switch("ASSIZE_EMBEDDED")
 PRODUCTION = not (DEBUG or DEMO or TESTING or EMBEDDED)
 
+# ASSIZE_OTHER_BACKUPS: the operator backs up in another way, so no alert asks for a backup.
+OTHER_BACKUPS = switch("ASSIZE_OTHER_BACKUPS")
+# `start` runs a real site on the embedded database, and only it sets this variable.
+_IS_REAL_SITE = PRODUCTION or bool(env.str("ASSIZE_COLLECTS_STATIC", ""))
+EXPECTS_BACKUPS = _IS_REAL_SITE and not OTHER_BACKUPS
+
 
 def _development_secret() -> str:
     """The key of this machine, made at its first start: sessions outlive restarts and no key is ever published."""

@@ -1,4 +1,4 @@
-"""The daily backups that `start` keeps in the data folder."""
+"""The daily backups that are kept in the data folder."""
 
 import re
 from dataclasses import dataclass

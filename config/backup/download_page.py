@@ -97,7 +97,7 @@ def page(request: HttpRequest) -> HttpResponseBase:
 def warning_facts(page: Context) -> Mapping[str, Any]:
     """Return what Health says of backups."""
     return {
-        "has_backup": last_backup_at() is not None,
+        "has_backup": settings.OTHER_BACKUPS or last_backup_at() is not None,
         "may_download": may_download(page["request"]),
     }
 

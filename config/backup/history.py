@@ -9,16 +9,19 @@ from datetime import datetime, timedelta
 
 from django.conf import settings
 from django.core.files.storage import default_storage
+from django.db.migrations.recorder import MigrationRecorder
 from django.utils.timesince import timesince
 
 from judging.files.blobs import storage
 from judging.health.alerts import Alert, Kind, Link, known_alerts, shortened, source
 from judging.health.survey import Survey
+from judging.models import Submission
 
 LAST_BACKUP = "last-backup"
 LAST_FAILURE = "last-backup-failure"
 BACKUP_LATE = timedelta(days=2)
-REMEDY = f"Run “{settings.COMMAND} backup FOLDER” daily, to another disk."
+FIRST_MIGRATION_WITH_ALERT = "0035_missing_files"
+REMEDY = f"Run “{settings.COMMAND} backup FOLDER” daily, to another disk. If you back up in another way, set ASSIZE_OTHER_BACKUPS=1."
 
 
 def last_backup_at() -> datetime | None:
@@ -42,7 +45,6 @@ BACKUP = Kind("backup", Link("backups", route="backups"), "the-server-is-in-trou
 
 @source("backups", BACKUP)
 def alerts_of_backups(survey: Survey) -> Iterator[Alert]:
-    """A site that has never made a backup is only reminded, on Health and by `doctor`."""
     if not survey.has_storage:
         # The storage has an alert of its own, and mends no backup by being away.
         yield from known_alerts(survey, BACKUP)
@@ -52,6 +54,16 @@ def alerts_of_backups(survey: Survey) -> Iterator[Alert]:
     if failure:
         remedy = f"Remove the cause, and run “{settings.COMMAND} backup” again."
         yield Alert(BACKUP, "The last backup failed.", remedy, cause=shortened(failure))
-    elif last is not None and survey.now - last > BACKUP_LATE:
-        headline = f"The last backup is {timesince(last, survey.now, depth=1)} old."
-        yield Alert(BACKUP, headline, REMEDY, since=last + BACKUP_LATE)
+    elif settings.EXPECTS_BACKUPS and (since := last or _needed_since()) and survey.now - since > BACKUP_LATE:
+        headline = f"The last backup is {timesince(last, survey.now, depth=1)} old." if last else "No backup has been made."
+        yield Alert(BACKUP, headline, REMEDY, since=since + BACKUP_LATE)
+
+
+def _needed_since() -> datetime | None:
+    """Return the time of the first team's submission, or of the upgrade that brought this alert if that is later."""
+    of_teams = Submission.objects.filter(lane__is_trial=False).exclude(author=None)
+    first = of_teams.order_by("created_at").values_list("created_at", flat=True).first()
+    if first is None:
+        return None
+    upgrade = MigrationRecorder.Migration.objects.filter(app="judging", name=FIRST_MIGRATION_WITH_ALERT)
+    return max([first, *upgrade.values_list("applied", flat=True)])

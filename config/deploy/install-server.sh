@@ -50,12 +50,14 @@ ASSIZE_DATA='/var/lib/assize'
 EOF
 )
 
-# A file that the operator has changed stays. The digest is that of release 0.3.0, whose jobs report failures only by mail.
+# A file that the operator has changed stays. The digests are those of earlier releases.
 install_jobs() {
-  if [ ! -e "$1" ] || sha256sum "$1" | grep -q '^af565e5a71d28c5f531389a96fe34c65f4520ab7626e3f8b2d444c4d04808a37 '; then
+  if [ ! -e "$1" ] || sha256sum "$1" | grep -q \
+    -e '^af565e5a71d28c5f531389a96fe34c65f4520ab7626e3f8b2d444c4d04808a37 ' \
+    -e '^03111e793b6b7048f6ebf17c7d30a9e3b7c3c88f41c7d178f96c6b607ec60593 '; then
     install -m 0644 "$deploy/assize.cron" "$1"
-  elif ! grep -q logger "$1"; then
-    echo "$1 has your changes and was kept. To get failed jobs into the journal, compare it with $deploy/assize.cron" >&2
+  elif ! cmp -s "$1" "$deploy/assize.cron"; then
+    echo "$1 has your changes and was kept. Compare it with $deploy/assize.cron" >&2
   fi
 }
 

@@ -86,5 +86,5 @@ def check_files() -> Iterator[checks.CheckMessage]:
 def check_backup() -> Iterator[checks.CheckMessage]:
     if alerts := list(history.alerts_of_backups.find(Survey(timezone.now()))):
         yield from map(finding_of, alerts)
-    elif history.last_backup_at() is None:
+    elif not settings.OTHER_BACKUPS and history.last_backup_at() is None:
         yield checks.Warning("No backup has been made.", history.REMEDY, id="assize.backup")

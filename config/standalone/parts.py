@@ -14,13 +14,13 @@ Say = Callable[[str], None]
 
 ASSIZE = (sys.executable, "-m", "config")
 LONGEST_PAUSE_SECONDS = 30.0
-CRON_JOBS = {
+JOBS = {
     "reap": timedelta(minutes=1),
     "audit --since-mark": timedelta(minutes=5),
     "prune": timedelta(days=1),
     "audit": timedelta(weeks=1),
+    "backup --daily": timedelta(days=1),
 }
-JOBS = CRON_JOBS | {"backup --daily": timedelta(days=1)}
 SIDE_BY_SIDE = (["reap"], [job for job in JOBS if job != "reap"])
 """The reaper never waits for another job."""
 RETRY = timedelta(minutes=5)

@@ -49,6 +49,11 @@ commands:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {cpu: 1, memory: 2Gi}
 
+backups:
+  # The name of a PersistentVolumeClaim that you create. It gets a backup each day, and keeps the last three in backups/.
+  # Without one, the chart makes no backups.
+  volumeClaim: ""
+
 ingress:
   enabled: true
   # One of `kubectl get ingressclass`. Without it, only a cluster's default class serves the site.

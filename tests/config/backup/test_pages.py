@@ -3,12 +3,14 @@
 import io
 import zipfile
 from datetime import timedelta
+from uuid import uuid4
 
 import pytest
 from django.contrib.auth.models import Group, Permission, User
 from django.core.files.storage import default_storage
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import CommandError
+from django.db.migrations.recorder import MigrationRecorder
 from django.utils import timezone
 
 from config.admin_site import first_administrator
@@ -19,6 +21,7 @@ from contests.colleagues.invitations import invite
 from contests.contest_api.keys import create_key
 from judging import queue
 from judging.files.blobs import blob_name
+from judging.health.survey import Survey
 from judging.models import StoredFile
 from tests import factories
 from tests.support.operating import run
@@ -56,7 +59,8 @@ def lose_a_file():
     default_storage.delete(blob_name(StoredFile.objects.first().sha256))
 
 
-def test_a_download_is_a_whole_backup_and_ends_the_warning(teacher, tmp_path):
+def test_a_download_is_a_whole_backup_and_ends_the_warning(teacher, tmp_path, settings):
+    settings.EXPECTS_BACKUPS = True
     factories.submission()
     assert "No backup has been made. Open Backups" in words(teacher.get("/admin/health/"))
 
@@ -182,3 +186,23 @@ def test_a_site_that_is_no_longer_empty_is_not_replaced(client, tmp_path):
     assert "Restore a backup" not in words(client.get(link))
     send(client, link.replace("/?", "/restore/?"), b"never read")
     assert not handover.is_under_way()
+
+
+def test_two_days_without_a_backup_are_red_counted_from_the_first_submission_or_the_upgrade(settings):
+    def alerts(days):
+        return [alert.headline for alert in history.alerts_of_backups.find(Survey(timezone.now() + timedelta(days=days))) if alert.red]
+
+    settings.EXPECTS_BACKUPS = True
+    assert alerts(9) == []
+    factories.submission(author=uuid4())
+    assert (alerts(1.9), alerts(2.1)) == ([], ["No backup has been made."])
+
+    upgrade = MigrationRecorder.Migration.objects.filter(name=history.FIRST_MIGRATION_WITH_ALERT)
+    applied = upgrade.get().applied
+    upgrade.update(applied=timezone.now() + timedelta(days=1))
+    after_upgrade = (alerts(2.9), alerts(3.1))
+    upgrade.update(applied=applied)
+    assert after_upgrade == ([], ["No backup has been made."])
+
+    settings.EXPECTS_BACKUPS = False
+    assert alerts(9) == []

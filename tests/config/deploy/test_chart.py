@@ -7,7 +7,7 @@ from contextlib import ExitStack
 import pytest
 import yaml
 
-from config.standalone.parts import CRON_JOBS
+from config.standalone.parts import JOBS
 from runners.agent import VERSION
 from runners.agent.cli import parser
 from tests.support.deployment import DEPLOY, certificate, free_ports, from_conda_forge, listening
@@ -211,7 +211,10 @@ def test_keda_is_told_the_fleets_demand_and_the_token_for_it(render):
 
 def test_the_chart_has_the_products_version_and_periodic_commands(render):
     chart = yaml.safe_load((CHART / "Chart.yaml").read_text())
-    commands = [pod["containers"][0]["command"] for name, pod in workloads(render({})).items() if name.startswith("CronJob/")]
+    pods = workloads(render({"backups": {"volumeClaim": "safe"}}))
+    commands = [pod["containers"][0]["command"] for name, pod in pods.items() if name.startswith("CronJob/")]
 
     assert (chart["version"], chart["appVersion"]) == (VERSION, VERSION)
-    assert sorted(" ".join(command) for command in commands) == sorted(f"assize {job}" for job in CRON_JOBS)
+    assert sorted(" ".join(command) for command in commands) == sorted(f"assize {job}" for job in JOBS)
+    assert [name for name, pod in pods.items() if "safe" in str(pod.get("volumes"))] == ["CronJob/assize-backup"]
+    assert "CronJob/assize-backup" not in render({})

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from config.launch import PROJECT
-from config.standalone.parts import CRON_JOBS
+from config.standalone.parts import JOBS
 from runners.agent.cli import parser
 from tests.support import needs
 from tests.support.deployment import DEPLOY, from_conda_forge
@@ -66,7 +66,7 @@ def test_systemd_understands_the_unit(unit, tmp_path):
 
 
 def test_cron_runs_the_same_jobs_as_start():
-    assert re.findall(r"(?m)^(?:[\d*/]+ +){5}assize +said=\$\(assize (.+?) 2>", (DEPLOY / "assize.cron").read_text()) == list(CRON_JOBS)
+    assert re.findall(r"(?m)^(?:[\d*/]+ +){5}assize +said=\$\(assize (.+?) 2>", (DEPLOY / "assize.cron").read_text()) == list(JOBS)
 
 
 @pytest.mark.parametrize(

@@ -11,6 +11,7 @@ import pytest
 import time_machine
 from django.core.management import CommandError, call_command
 from django.db import connection, transaction
+from django.test import override_settings
 from django.utils import timezone
 from msgspec.structs import replace
 
@@ -52,7 +53,7 @@ def test_following_the_remedies_ends_the_warnings(tmp_path):
     Worker().step()
 
     assert doctor().endswith("ok storage ok files ok proxy ok tasks ok reaper ok audit ok judging ok backup")
-    with time_machine.travel(timezone.now() + timedelta(days=3, minutes=1)):
+    with time_machine.travel(timezone.now() + timedelta(days=3, minutes=1)), override_settings(EXPECTS_BACKUPS=True):
         later = doctor()
     assert "The last backup is 3 days old" in later
     assert "WARNING clock" in later

@@ -77,7 +77,8 @@ def test_while_the_storage_takes_no_file_the_uptime_check_fails(hall_1, receiver
     assert ["Teams cannot submit" in message for message in receiver.messages] == [True, True]
 
 
-def test_a_failed_and_an_overdue_backup_are_told(hall_1, receiver, minutes, clock, tmp_path):
+def test_a_failed_and_an_overdue_backup_are_told(hall_1, receiver, minutes, clock, *, tmp_path, settings):
+    settings.EXPECTS_BACKUPS = True
     with pytest.raises(CommandError):
         call_command("backup", f"{tmp_path}/unmounted/", stdout=StringIO())
     minutes(2, hall_1)

@@ -33,9 +33,17 @@ securityContext:
   runAsNonRoot: true
   runAsUser: 990
   seccompProfile: {type: RuntimeDefault}
-# Nothing here must outlive the pod: stored files are in S3.
+  {{- if .dataClaim }}
+  fsGroup: 990
+  fsGroupChangePolicy: OnRootMismatch
+  {{- end }}
+# Only backups must outlive the pod: stored files are in S3.
 volumes:
+  {{- if .dataClaim }}
+  - {name: data, persistentVolumeClaim: {claimName: {{ .dataClaim | quote }}}}
+  {{- else }}
   - {name: data, emptyDir: {}}
+  {{- end }}
   - {name: tmp, emptyDir: {}}
 {{- end }}
 

@@ -5,6 +5,9 @@
   (dict "name" "prune" "command" "prune" "schedule" "30 4 * * *" "seconds" 21600)
   (dict "name" "audit" "command" "audit" "schedule" "15 5 * * 0" "seconds" 86400)
 }}
+{{- with (.Values.backups | default dict).volumeClaim }}
+  {{- $jobs = append $jobs (dict "name" "backup" "command" "backup --daily" "schedule" "0 3 * * *" "seconds" 21600 "claim" .) }}
+{{- end }}
 {{- range $jobs }}
 {{- $labels := include "assize.labels" (dict "root" $ "part" .name) }}
 ---
@@ -26,7 +29,7 @@ spec:
         metadata:
           labels: {{- $labels | nindent 12 }}
         spec:
-          {{- include "assize.serverPod" $ | nindent 10 }}
+          {{- include "assize.serverPod" (dict "Values" $.Values "Release" $.Release "dataClaim" .claim) | nindent 10 }}
           restartPolicy: Never
           containers:
             - name: {{ .name }}
