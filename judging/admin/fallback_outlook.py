@@ -8,6 +8,7 @@ from judging.health.coverage import ExpectedWork
 from judging.health.needs import Need, Needs, demands_of
 from judging.health.queries import RunnerGroup
 from judging.health.runner_states import present, ready_helpers, working
+from judging.health.spare_runners import lacked_languages
 from judging.models import Lane
 from judging.text import listed, many
 
@@ -40,6 +41,8 @@ def fallback_outlook(
     has = "has" if name or len(fallbacks) == 1 else "have"
     if _allow_one_lease(works):
         return Outlook(f"{words} cannot judge a problem that allows only one lease.", True)
+    if lacked := lacked_languages([group.sample for group in helpers], works, needs.survey):
+        return Outlook(f"{words} cannot judge {lacked}.", True)
     if need is None:
         return Outlook(f"{words} {has} {many(workers, unit) if workers else 'no runner that can help'}.", not workers)
     if workers > need.needed:

@@ -186,11 +186,15 @@ def able_kinds(
             names = work.languages if sample.has_languages else ()
             lane, needs = sample.in_any_pool
             asked[work] = [Work(lane, needs + name) for name in names or [""]]
-    distinct = {work for works in asked.values() for work in works}
-    with connection.cursor() as cursor:
-        cursor.execute(_ABLE, [[work.lane for work in distinct], [work.needs for work in distinct]])
-        kinds = {Work(lane, needs): found for lane, needs, found in cursor.fetchall()}
+    kinds = kinds_for({work for works in asked.values() for work in works})
     return {one: {kind for work in works for kind in kinds[work]} for one, works in asked.items()}
+
+
+def kinds_for(works: Collection[Work]) -> dict[Work, list[UUID]]:
+    """Return the kinds of runners, of any pool, that could judge each."""
+    with connection.cursor() as cursor:
+        cursor.execute(_ABLE, [[work.lane for work in works], [work.needs for work in works]])
+        return {Work(lane, needs): found for lane, needs, found in cursor.fetchall()}
 
 
 def samples_of(lanes: Collection[UUID]) -> dict[UUID, Sample]:

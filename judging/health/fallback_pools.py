@@ -3,7 +3,7 @@
 from collections.abc import Collection
 from uuid import UUID
 
-from judging.health.fallbacks import Help, help_with, is_helped
+from judging.health.fallbacks import HAS_FAILED, ONLY_NEW, Help, help_with, is_helped
 from judging.health.survey import Survey
 from judging.health.waits import Work
 from judging.health.why_waiting import ABOUT_RUNNERS
@@ -30,7 +30,14 @@ def helps_with(lanes: Collection[UUID | str], survey: Survey) -> list[Help]:
     if not survey.fallbacks:
         return []
     coming, waiting = survey.once(_of_next_submissions), survey.once(_of_waiting_jobs)
-    known = [(cover.obstacles, coming[cover.work]) for (work, _), cover in survey.covers.items() if work.lane in lanes]
-    known += [(heap.wait.lasting, waiting[heap.lane, heap.needs]) for heap in survey.heaps if heap.lane in lanes]
+    of_heaps = [(heap.wait.lasting, waiting[heap.lane, heap.needs]) for heap in survey.heaps if heap.lane in lanes]
+    of_jobs = {each for _, helps in of_heaps for each in helps}
+    in_vain = {pool for pool, hindrance in of_jobs if hindrance in HAS_FAILED and Help(pool, "") not in of_jobs}
+
+    def for_next(work: Work) -> list[Help]:
+        return [Help(pool, hindrance or (ONLY_NEW if pool in in_vain else "")) for pool, hindrance in coming[work]]
+
+    known = [(cover.obstacles, for_next(cover.work)) for (work, _), cover in survey.covers.items() if work.lane in lanes]
+    known += of_heaps
     stopped = [each for obstacles, helps in known if obstacles for each in helps]
     return stopped or [each for _, helps in known for each in helps]

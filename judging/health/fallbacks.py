@@ -18,6 +18,10 @@ HINDRANCES = {
     "no runner": "it has no runner for this work",
 }
 
+HAS_FAILED = frozenset({"failed", "out of tries"})
+ONLY_NEW = "only new"
+"""Stands for no hindrance, if the fallback has failed at the jobs that wait, and takes none of them."""
+
 _ONE_END = """
 SELECT t.head FROM judging_thread t WHERE t.lane_id = w.lane AND t.claimable AND t.head_needs BETWEEN w.needs AND w.needs
 ORDER BY t.head_needs {order}, t.head_priority {order}, t.head_place {order}, t.head {order} LIMIT 1
@@ -86,6 +90,8 @@ def fallback_words(helps: Iterable[Help], does: str = "judges meanwhile") -> str
         reason = "; ".join(words for hindrance, words in HINDRANCES.items() if hindrance in hindrances)
         if not reason:
             sentences.append(f"The fallback pool {pool} {does}.")
+        elif ONLY_NEW in hindrances:
+            sentences.append(f"The fallback pool {pool} would try new submissions. It takes none that wait now: {reason}.")
         elif "" in hindrances:
             sentences.append(f"The fallback pool {pool} judges some of the work meanwhile. The rest waits: {reason}.")
         else:

@@ -103,7 +103,7 @@ class Need:
         outside = [group for group in able if group.sample.pools.isdisjoint(pools)]
         lanes = [work.lane for work in self.works]
         pool = demand.work.pools[0]
-        return offer_for(pool, outside, self.survey, lanes=lanes, lacking=self.lacking, takes_all=False)
+        return offer_for(pool, outside, self.survey, lanes=lanes, lacking=self.lacking, takes_all=False, works=self.works)
 
 
 class Needs:

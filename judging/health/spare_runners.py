@@ -2,24 +2,30 @@
 
 import math
 from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 from uuid import UUID
 
 from django.conf import settings
+from django.db.models import Exists, OuterRef, Q
 from django.urls import reverse_lazy
 
 from config.shared.hooks import StartupHook
 from judging.health.alerts import Alert
 from judging.health.backlogs import FALLBACK_AFTER
+from judging.health.coverage import ExpectedWork, kinds_for
 from judging.health.pools import pool_states
 from judging.health.queries import RunnerGroup
 from judging.health.runner_alerts import unequal_with
-from judging.health.runner_states import ABSENT, by_name, working
+from judging.health.runner_states import ABSENT, by_name, present, working
 from judging.health.survey import Survey
+from judging.health.waits import Work
+from judging.health.why_waiting import ABOUT_RUNNERS, language_title
+from judging.models import Delivery, Result
 from judging.queue.blame import blamed_runners, recent_leases
 from judging.queue.pause_failing import held_back_runners
+from judging.rules.states import OPEN
 from judging.text import listed, many
 from runners.models import Pool
 
@@ -74,15 +80,18 @@ def offer_for(
     lanes: Collection[UUID],
     lacking: float,
     takes_all: bool = True,
+    works: Sequence[ExpectedWork] = (),
 ) -> Offer | None:
     """Return some of the `able` runners, from the pool that can best spare them.
 
     A pool with a contest gives no more workers than are `lacking`. Nor do others, without `takes_all`.
+    `works` are those of the lanes, if their contests have not begun.
     """
     outside = by_name(group for group in working(able) if pool not in group.sample.pools)
     row = Pool.objects.filter(name=pool).first() if outside else None
     if row is None:
         return None
+    outside = _taking_waiting_work(outside, lanes, survey)
     barred = survey.once(_barred)
     donors = {donor for runner in outside.values() for donor in runner.pools}
     surplus = _surplus(pool, donors, lanes, survey)
@@ -118,13 +127,53 @@ def offer_for(
         return None
     fleets = by_name(group for group in survey.groups if group.sample.is_fleet)
     names = [fleet.name for key, fleet in fleets.items() if key in workers]
-    return Offer(row, best, workers, names, unequal_with(pool, list(workers), survey.now))
+    chosen = [runner for key, runner in outside.items() if str(runner.fleet_id or key) in workers]
+    lacked = lacked_languages(chosen, works or [work for work in survey.expected if work.lane in lanes], survey)
+    warnings = [f"The offered runners lack {lacked}." if lacked else "", unequal_with(pool, list(workers), survey.now)]
+    return Offer(row, best, workers, names, " ".join(filter(None, warnings)))
+
+
+def _taking_waiting_work(runners: dict[str, Any], lanes: Collection[UUID], survey: Survey) -> dict[str, Any]:
+    """Keep the runners that can take one of the jobs that wait for a runner. If none waits, keep all."""
+    heaps = [heap for heap in survey.heaps if heap.lane in lanes and ABOUT_RUNNERS.issuperset(heap.wait.lasting)]
+    if not heaps:
+        return runners
+    # Runners of one kind differ in their memory, so the callers compare that.
+    waiting = {Work(heap.lane, heap.needs.partition("MIB")[0]) for heap in heaps}
+    able = {kind for kinds in kinds_for(waiting).values() for kind in kinds}
+    return {key: runner for key, runner in runners.items() if runner.kind in able}
+
+
+def lacked_languages(runners: Sequence[Any], works: Sequence[ExpectedWork], survey: Survey) -> str:
+    """Name the languages that teams can choose in these works, and that none of the runners has."""
+    samples = survey.samples_of({work.lane for work in works})
+    wanted: set[str] = set()
+    for work in works:
+        if work.lane in samples and samples[work.lane].has_languages:
+            own = [group.sample for group in present(survey.groups) if not group.sample.pools.isdisjoint(work.pools)]
+            wanted.update(work.languages or (name for runner in own for name in runner.languages or ()))
+    lacked = [name for name in wanted if runners and not any(_has_language(runner, name) for runner in runners)]
+    return listed(sorted(set(map(language_title, lacked)))) if lacked else ""
+
+
+def _has_language(runner: Any, name: str) -> bool:
+    """A runner that declares no languages is given all."""
+    if name in (*(runner.missing_languages or ()), *runner.withdrawn):
+        return False
+    return runner.languages is None or name in runner.languages
+
+
+def _failing_at_waiting_jobs() -> list[UUID]:
+    """Return the runners that have failed at a job that still waits, and have given no verdict since."""
+    later_verdict = Result.objects.filter(runner=OuterRef("runner"), created_at__gt=OuterRef("ended_at")).exclude(verdict="")
+    failed = Delivery.objects.filter(~Q(failure=""), ~Exists(later_verdict), job__state__in=OPEN)
+    return list(failed.order_by().values_list("runner", flat=True).distinct())
 
 
 def _barred(survey: Survey) -> set[str]:
     """Return the runners that are never offered. One such member bars its fleet."""
     distrusted = [runner for find in DISTRUSTED for runner in find(survey)]
-    barred = set(map(str, [*distrusted, *held_back_runners(), *blamed_runners(recent_leases())]))
+    barred = set(map(str, [*distrusted, *held_back_runners(), *_failing_at_waiting_jobs(), *blamed_runners(recent_leases())]))
     for group in survey.groups:
         runner = group.sample
         if runner.lacks_sandbox or len(runner.pools) >= settings.LIMITS.tags:

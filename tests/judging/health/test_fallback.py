@@ -13,11 +13,14 @@ from contests.models.options import ContestKind, ContestOptions
 from contests.pools.reservation import reserve
 from contests.pools.usage import rename
 from judging import queue
+from judging.admin.fallback_outlook import fallback_outlook
 from judging.errors import MalformedRequest
 from judging.health import fleets, waits
 from judging.health.current_alerts import current_alerts
+from judging.health.needs import present_needs
 from judging.health.place_in_queue import Waiting, waiting, waiting_of
 from judging.health.runner_alerts import unequal_pools
+from judging.health.survey import Survey
 from judging.health.why_waiting import Obstacle
 from judging.models import Job, Problem
 from judging.queue.fallbacks import fallback_names
@@ -142,6 +145,49 @@ def test_a_spare_that_is_held_back_is_promised_to_no_team(lesson, hall_1, spare_
         report(claimed(spare_1.box.id), BROKEN)
 
     assert waiting(Job.objects.get(id=untried)).obstacle is Obstacle.NONE_CONNECTED
+
+
+def only_alert():
+    [alert] = [alert for alert in current_alerts() if alert.red and alert.obstacle]
+    return alert
+
+
+@pytest.mark.exhaustive
+def test_a_spare_that_has_failed_at_a_waiting_job_is_neither_offered_nor_said_to_judge(lesson, hall_1, spare_1, clock):
+    work = factories.Work(lesson.problem.problem, lesson.problem.problem.versions.get(), lesson.problem.lane)
+    factories.submission(work, author=uuid4())
+    clock.forward(minutes=3)
+    Runner.objects.filter(id=spare_1.box.id).update(last_seen_at=clock.now())
+    assert only_alert().button
+
+    for _ in range(2):
+        report(claimed(spare_1.box.id), BROKEN)
+
+    alerts = [alert for alert in current_alerts() if alert.red and alert.obstacle]
+    assert {alert.button for alert in alerts} == {""}
+    assert {"would try new submissions" in alert.cause for alert in alerts} == {True}
+
+    factories.submission(work, author=uuid4())
+    clock.forward(minutes=2)
+    Runner.objects.filter(id=spare_1.box.id).update(last_seen_at=clock.now())
+    report(claimed(spare_1.box.id))
+    assert any(alert.button for alert in current_alerts())
+
+
+def test_a_spare_is_offered_only_if_it_can_take_a_waiting_job_and_what_it_lacks_is_named(lesson, hall_1):
+    Runner.objects.filter(id=hall_1.box.id).update(languages=["cpp", "python3"])
+    spare = reference_runner("spare-1", tags=["spare"])
+    Runner.objects.filter(id=spare.box.id).update(languages=["cpp"])
+    fall_silent(hall_1)
+    assert "The offered runners lack Python 3." in only_alert().remedy
+
+    work = factories.Work(lesson.problem.problem, lesson.problem.problem.versions.get(), lesson.problem.lane)
+    factories.submission(work, author=uuid4(), props='{"language":"python3"}')
+
+    assert only_alert().button == ""
+    survey = Survey()
+    outlook = fallback_outlook(["default"], ["spare"], survey.expected, present_needs(survey))
+    assert outlook == ("If default fails, spare cannot judge Python 3.", True)
 
 
 def test_the_guard_promises_no_help_with_a_rejudging(lesson, hall_1, spare_1, operator, clock):
