@@ -7,18 +7,19 @@ from typing import NamedTuple
 
 import structlog
 from django.db import transaction
+from django.db.models import Max
 from django.db.models.functions import Coalesce
 
 from config.shared.database import Clock, database_now
 from judging.files.presence import this_server
 from judging.health.alert_periods import note_gap, note_periods
-from judging.health.alerts import NO_PROOF, SWEEP_LATE, Alert, kind_of, subject_of
+from judging.health.alerts import NO_PROOF, SWEEP_LATE, Alert, Level, kind_of, subject_of
 from judging.health.current_alerts import kind_for
 from judging.health.pool_alerts import misses_runners
 from judging.health.server_alerts import NO_SERVER, this_host
 from judging.health.survey import Survey
-from judging.health.work_alerts import CONTEST, HELPED, MAINTENANCE, STATES, helped_key, pools_told_by
-from judging.models import Incident, Installation
+from judging.health.work_alerts import CONTEST, HELPED, MAINTENANCE, REPLACED, STATES, helped_key, pools_told_by
+from judging.models import AlertPeriod, Incident, Installation
 from judging.transactions import one_transaction
 
 log = structlog.get_logger()
@@ -26,6 +27,8 @@ GRACE = timedelta(seconds=35)
 """A fault is told once it has been seen for so long. A runner retries within 30 seconds."""
 HOST_SILENT, HOST_GONE = timedelta(minutes=3), timedelta(hours=1)
 """What a server has found on its machine becomes a note, and is then dropped, when it no longer says so."""
+RECOVERED_AFTER = timedelta(minutes=3)
+"""A pool that has judged again for this long is no longer known as stopped, even if it still lacks runners."""
 COLUMNS = ("words", "cause", "remedy", "red", "stops_contest", "host")
 
 
@@ -122,7 +125,8 @@ def news_for(told: Mapping[str, str], unsure: Mapping[str, str]) -> News:
     survey = Survey()
     incidents = survey.incidents
     red = {key: incident for key, incident in incidents.items() if incident.red}
-    ended = [key for key in told if key not in red]
+    recovered = _recovered([key for key in told if key not in incidents], survey)
+    ended = [key for key in told if key not in red and key not in recovered]
     untold = [incident for key, incident in red.items() if key not in told and not _improved_from(ended, key, survey)]
     watched_at = Installation.read().last_watch_at if untold else None
     begun = [incident for incident in untold if _has_lasted(incident, watched_at)]
@@ -133,8 +137,23 @@ def news_for(told: Mapping[str, str], unsure: Mapping[str, str]) -> News:
         over = {}
     if MAINTENANCE.key() in incidents:
         over = {key: headline for key, headline in over.items() if not kind_for(key).hidden_by_maintenance}
-    endings = [_ending(key, headline, survey) for key, headline in over.items()]
+    endings = [_ending(key, headline, survey, is_recovered=key in recovered) for key, headline in over.items()]
     return News(begun, [ending for ending in endings if ending])
+
+
+def _recovered(ended: Iterable[str], survey: Survey) -> set[str]:
+    """Return those of the ended alerts that told of a stop which has been over for some minutes."""
+
+    def is_stop(key: str) -> bool:
+        return STATES.get(kind_of(key)) is Level.STOPPED and not key.endswith(HELPED)
+
+    stops = list(filter(is_stop, ended))
+    if not stops:
+        return set()
+    still_stopped = {pool for key in filter(is_stop, survey.incidents) for pool in pools_told_by(key, survey)}
+    periods = AlertPeriod.objects.filter(key__in=stops).values_list("key").annotate(last_end=Max("ended_at"))
+    long_over = periods.filter(last_end__lte=survey.now - RECOVERED_AFTER)
+    return {key for key, _ in long_over if still_stopped.isdisjoint(pools_told_by(key, survey))}
 
 
 def _improved_from(ended: Iterable[str], key: str, survey: Survey) -> str:
@@ -162,12 +181,12 @@ def _is_fine(key: str, survey: Survey) -> bool:
     return not (works and misses_runners(pools, survey))
 
 
-def _ending(key: str, headline: str, survey: Survey) -> Ending | None:
+def _ending(key: str, headline: str, survey: Survey, *, is_recovered: bool) -> Ending | None:
     kind, subject = kind_for(key), subject_of(key)
     try:
         with transaction.atomic():
             if not _is_fine(key, survey):
-                return None
+                return _partial_recovery(key, headline, survey) if is_recovered else None
             if key in survey.incidents:
                 return Ending(key, headline, "It is not fixed, and stays on Health as a note.")
             why_not_mended = kind.why_not_mended(subject, survey)
@@ -177,6 +196,15 @@ def _ending(key: str, headline: str, survey: Survey) -> Ending | None:
     if kind.good_news and not why_not_mended:
         headline = kind.good_news(subject, survey)
     return Ending(key, headline, why_not_mended)
+
+
+def _partial_recovery(key: str, headline: str, survey: Survey) -> Ending:
+    kind, subject = kind_for(key), subject_of(key)
+    if kind.why_not_mended(subject, survey) == REPLACED:
+        return Ending(key, headline, REPLACED)
+    if kind.good_news:
+        return Ending(key, f"{kind.good_news(subject, survey)} Its pool is still short of runners.")
+    return Ending(key, headline, "They are judged again, but their pool is still short of runners.")
 
 
 def _has_lasted(incident: Incident, watched_at: datetime | None) -> bool:

@@ -293,7 +293,7 @@ def outage(site, receiver):
     return Outage(site, receiver)
 
 
-def test_each_worsening_is_sent_once_and_an_improvement_only_when_the_pool_is_fine(site, outage):
+def test_each_worsening_is_sent_once_and_a_short_improvement_is_not(site, outage):
     [short] = outage(hall=3, spare=6)
     assert short.startswith(NINE_AWAY)
     assert outage(hall=0, spare=6) == []
@@ -307,10 +307,20 @@ def test_each_worsening_is_sent_once_and_an_improvement_only_when_the_pool_is_fi
     for job in jobs:
         queue.cancel(job, by="user:1", reason="enough")
     for hall, spare in ((0, 6), (0, 0), (3, 0), (5, 6), (0, 6), (0, 0), (8, 0)):
-        assert outage(hall=hall, spare=spare) == []
+        assert outage(hall=hall, spare=spare, minutes=1) == []
     [recovery] = outage(hall=9, spare=0)
     assert all(line.startswith("Resolved: ") for line in recovery.split("\n\n"))
     assert len(outage(hall=0, spare=6)) == 1
+
+
+@pytest.mark.parametrize(("hall", "spare"), [(3, 0), (8, 0), (0, 6)])
+def test_a_pool_that_has_judged_again_for_some_minutes_says_so_and_a_further_stop_is_news(outage, hall, spare):
+    [stopped] = outage(hall=0, spare=0)
+
+    [recovery] = outage(hall=hall, spare=spare, minutes=6)
+    assert "is judged again. Its pool is still short of runners." in recovery
+
+    assert outage(hall=0, spare=0) == [stopped]
 
 
 def test_a_state_that_changes_at_every_look_is_still_sent(outage):
