@@ -128,6 +128,11 @@ def suspect_full() -> None:
     suspect()
 
 
+def tells_of_no_room(error: Exception) -> bool:
+    """Return True if a database's error quotes the system's words for a full disk or a used-up quota."""
+    return any(os.strerror(code) in str(error) for code in (errno.ENOSPC, errno.EDQUOT))
+
+
 def _full_note() -> Path:
     return settings.DATA_DIR / "database-full"
 
@@ -204,7 +209,7 @@ def _connect() -> Any:
         return connections["default"].connect_beside_pool()  # type: ignore[attr-defined]
     except psycopg.OperationalError as error:
         # A refused connection has no code. These words are never translated, or come from the system.
-        if "could not write init file" not in str(error) and os.strerror(errno.ENOSPC) not in str(error):
+        if "could not write init file" not in str(error) and not tells_of_no_room(error):
             raise
         _Known.connecting = None
         suspect_full()

@@ -10,7 +10,7 @@ from time import monotonic
 from typing import Any, ClassVar, Self
 
 import psycopg
-from psycopg.errors import DiskFull, InsufficientPrivilege, ReadOnlySqlTransaction
+from psycopg.errors import DiskFull, InsufficientPrivilege, InternalError_, ReadOnlySqlTransaction
 from psycopg.pq import TransactionStatus
 
 from config.db_backend import availability, call
@@ -84,6 +84,12 @@ class Connection(psycopg.Connection[Any]):
         except DiskFull:
             availability.suspect_full()
             raise
+        except InternalError_ as error:
+            # PostgreSQL has no code for a disk quota.
+            if not availability.tells_of_no_room(error):
+                raise
+            availability.suspect_full()
+            raise DiskFull(str(error)) from error
         except InsufficientPrivilege as error:
             # Some hosts stop writes by taking the role's rights. The proof's own connection must not wait for the proof.
             if self.harmless or availability.ask(within=SUSPICIOUS_SECONDS) is not availability.READ_ONLY:

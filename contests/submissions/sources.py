@@ -10,6 +10,7 @@ from uuid import UUID
 from django.conf import settings
 
 from judging import files
+from judging.health.failing_submissions import noting_failure
 from judging.queue import SourceFile
 from runners.agent.client.claim import BESIDE
 from runners.agent.rules.language_table import languages
@@ -55,6 +56,7 @@ def _imported_words(text: str) -> Iterator[str]:
         yield from (word[0] for word in re.finditer(r"\w+", line[0]))
 
 
+@noting_failure()
 def store_sources(sources: Sequence[Source], *, team: UUID | None) -> tuple[SourceFile, ...]:
     """Store the bytes unchanged. Erasing finds them by their team, also after a refusal. Raises ChecksumMismatch, StorageUnavailable."""
     stored = []

@@ -23,6 +23,7 @@ from contests.situations.terms import Terms, most_submissions, terms_of
 from contests.submissions.locks import hold_place, hold_problem
 from judging import queue
 from judging.errors import NotFound, RateLimited, SubmissionLimit
+from judging.health.failing_submissions import forget_failures, noting_failure
 from judging.models import present_version
 from judging.queue import NewSubmission, Receipt, SourceFile
 from judging.queue.submit import submit_described
@@ -98,6 +99,7 @@ def admit_language(participant: Participant, assignment: Assignment, *, props: s
         raise LanguageRefused(f"This problem does not take {language[:100]!r}. It takes: {', '.join(taken)[:1000]}.")
 
 
+@noting_failure()
 def submit(
     participant: Participant,
     assignment: Assignment,
@@ -120,7 +122,9 @@ def submit(
         present = hold_problem(assignment)
         return _described(participant, present, files=files, props=props, key=key, at=arrived)
 
-    return submit_described(describe, actor=by or f"user:{participant.user_id}")
+    receipt = submit_described(describe, actor=by or f"user:{participant.user_id}")
+    forget_failures()
+    return receipt
 
 
 def _described(

@@ -72,14 +72,18 @@ def _has_swept(survey: Survey) -> bool:
 
 @source("the reaper", REAPER, OVERDUE)
 def of_the_reaper(survey: Survey) -> Iterator[Alert]:
+    # A full database or a failing storage makes steps fail too, and has an alert of its own.
+    is_explained = not (survey.has_room and survey.has_storage)
     for step in failing_steps().filter(failed_at__gte=F("failing_since") + KEEPS_FAILING):
+        if is_explained and REAPER.key(step.name) not in survey.incidents:
+            continue
         headline = f"The reaper keeps failing at {step}."
         command = "prune" if step.name in map(str, steps_of(Every.DAY)) else "reap"
         remedy = f"Read the log, fix the cause, and run “{settings.COMMAND} {command}”."
         yield Alert(REAPER, headline, remedy, step.name, since=step.failing_since, cause=step.error)
 
     runs_in_vain = failing_steps().filter(name=ENDING_LEASES, failed_at__gt=survey.now - SWEEP_LATE)
-    if not _has_swept(survey) and not runs_in_vain:
+    if survey.has_room and not _has_swept(survey) and not runs_in_vain:
         headline = "The reaper has not run lately, so jobs of lost runners do not return to the queue."
         yield Alert(REAPER, headline, f"Is “{settings.COMMAND} reap” in cron?", since=survey.installation.last_sweep_at)
 

@@ -14,6 +14,7 @@ from judging.files.presence import REMEDY, last_known, this_server, why_away
 from judging.files.uploads import drafts_folder, storage_trouble
 from judging.health import receivers
 from judging.health.alerts import Alert, Kind, Mend, known_alerts, measured_again, source
+from judging.health.failing_submissions import SUBMITTING, failure_alerts, forget_failures
 from judging.health.survey import Survey
 from judging.models import Installation
 from judging.transactions import one_transaction
@@ -54,7 +55,7 @@ def is_without_server(survey: Survey) -> bool:
     return bool(settings.TICKER_SECONDS and last and survey.now - last > SERVER_LATE)
 
 
-@source("the servers", NO_SERVER, DATABASE, DISK, STORAGE)
+@source("the servers", NO_SERVER, DATABASE, DISK, STORAGE, SUBMITTING)
 def of_servers(survey: Survey) -> Iterator[Alert]:
     """Yield what is wrong with this machine, and what the others have last found on theirs."""
     if is_without_server(survey):
@@ -63,6 +64,7 @@ def of_servers(survey: Survey) -> Iterator[Alert]:
         yield Alert(NO_SERVER, "No server answers, so nobody can submit.", remedy, since=since, stops_contest=True)
 
     if availability.is_full(within=PROOF_SECONDS):
+        survey.has_room = False
         yield FULL_DATABASE
 
     host = this_host()
@@ -70,7 +72,10 @@ def of_servers(survey: Survey) -> Iterator[Alert]:
     if alert := _storage_alert(survey):
         survey.has_storage = False
         yield alert
-    yield from (alert for alert in known_alerts(survey, DISK, STORAGE) if alert.host not in {host, this_server()})
+    if not (survey.has_storage and survey.has_room):
+        forget_failures()
+    yield from failure_alerts(host)
+    yield from (alert for alert in known_alerts(survey, DISK, STORAGE, SUBMITTING) if alert.host not in {host, this_server()})
 
 
 def _storage_alert(survey: Survey) -> Alert | None:

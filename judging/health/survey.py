@@ -22,6 +22,8 @@ class Survey:
     now: datetime = field(default_factory=database_now)
     has_storage: bool = True
     """False once the file storage has failed. Reading from it could then hang."""
+    has_room: bool = True
+    """False once the database was found to be full."""
     _samples: dict[UUID, Sample] = field(default_factory=dict)
     _answers: dict[object, Any] = field(default_factory=dict)
 

@@ -1,5 +1,6 @@
 """A database without room is announced, and the site goes on by itself afterwards. A trigger imitates the full disk."""
 
+import errno
 import os
 import time
 from contextlib import contextmanager
@@ -20,7 +21,7 @@ from tests.support.alert_receiver import receiving
 from tests.support.patience import until
 
 FILL = """
-CREATE FUNCTION no_room() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE disk_full; END $$;
+CREATE FUNCTION no_room() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE {error}; END $$;
 CREATE TRIGGER no_room BEFORE INSERT ON judging_ledgerrecord FOR EACH ROW EXECUTE FUNCTION no_room()
 """
 
@@ -32,8 +33,8 @@ def execute(statement):
 
 
 @contextmanager
-def full():
-    execute(FILL)
+def full(error="disk_full"):
+    execute(FILL.format(error=error))
     try:
         yield
     finally:
@@ -108,3 +109,11 @@ def test_a_single_failure_raises_nothing_and_the_test_write_takes_a_new_page():
     assert [alert for alert in current_alerts() if alert.kind.name == "database"] == []
     assert execute(size) > before
     assert not LedgerRecord.objects.exists()
+
+
+def test_a_disk_quota_counts_as_full_although_it_has_no_code():
+    with full(f"internal_error USING MESSAGE = 'could not extend file: {os.strerror(errno.EDQUOT)}'"):
+        with pytest.raises(StorageUnavailable, match="not stored; send it again"):
+            factories.submission()
+        assert statuses() == [503, 503, 200, 503]
+        assert [alert.kind.name for alert in current_alerts() if alert.red] == ["database"]
