@@ -123,7 +123,7 @@ def test_a_job_says_why_just_it_is_not_helped(lesson, hall_1, spare_1, clock):
     assert why[rejudged][0].words.endswith(
         "cannot help: it takes no ordinary rejudging, no submission after the end, no jury solution and no run."
     )
-    assert "judges some of the work meanwhile. The rest waits: it takes no ordinary rejudging" in told_of(failed, "stuck")[0]
+    assert "would try new submissions. It takes none that wait now: it takes no ordinary rejudging" in told_of(failed, "stuck")[0]
     assert "; its runners have had all their tries" in told_of(failed, "stuck")[0]
 
 
