@@ -71,6 +71,7 @@ ACTS = {
         "cancel": "AC",
         "void": "AC",
         "judge_given_up": "ACJ",
+        "give_up_missing": "AC",
         "rejudge_work": "AC",
         "pause_and_return": "AC",
     },

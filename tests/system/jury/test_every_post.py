@@ -8,6 +8,7 @@ from dataclasses import replace
 
 import pytest
 from django.contrib.auth.models import Group, User
+from django.core.files.storage import default_storage
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import override_settings
 from django.urls import resolve, reverse
@@ -40,8 +41,10 @@ from contests.situations.setup import read_setup
 from contests.situations.situation import State
 from contests.standings.points import Measure
 from judging import queue, rejudging
+from judging.files import blob_name
 from judging.models import Job, Problem, Verification, present_version
 from judging.queue import Report
+from judging.queue.missing_files import set_aside_if_missing
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.models import Pool, Runner
 from tests import factories
@@ -407,5 +410,11 @@ def _installation(jury: Operating) -> None:
     factories.submission(factories.work(problem_type="given-up@1"))
     report(factories.claimed(box), Report(infrastructure_failure=True, unjudgeable=True, failure_reason="no disk"))
     jury.send("judging_job_judge_given_up")
+    box, source = factories.box(problem_types=("missing@1",)), factories.stored_file(b"soon missing")
+    factories.submission(factories.work(problem_type="missing@1"), source=source)
+    default_storage.delete(blob_name(source.sha256))
+    held = factories.claimed(box).row
+    assert set_aside_if_missing(held.id, token=held.token, runner=box.id)
+    jury.send("judging_job_give_up_missing")
     for act in ("sweep_now", "external_on", "external_off", "drain", "close", "reopen"):
         jury.send(f"judging_installation_{act}")

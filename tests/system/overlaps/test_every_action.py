@@ -25,7 +25,7 @@ LEFT_OUT = {
         judging_job_cancel_many judging_job_give_back judging_job_judge_given_up judging_job_prioritise judging_job_prioritise_listed
         judging_job_prioritise_many judging_job_rejudge judging_job_rejudge_many judging_job_void judging_lane_pause judging_lane_resume
         judging_submission_count_again judging_submission_leave_out judging_submission_rejudge judging_submission_rejudge_listed
-        judging_submission_rejudge_many judging_submission_withdraw
+        judging_submission_rejudge_many judging_submission_withdraw judging_job_give_up_missing
     """,
     "It is about results that exist, and a submission that comes in meanwhile is the same before and after": """
         contests_activity_publish contests_participant_disqualify contests_participant_reinstate contests_publication_withdraw
