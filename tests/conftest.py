@@ -256,6 +256,14 @@ def _nothing_known_of_the_storage():
 
 
 @pytest.fixture(autouse=True)
+def _no_failed_submissions(monkeypatch, tmp_path_factory):
+    """All tests share the data folder, so the failures of other tests would raise an alert in this one."""
+    note = tmp_path_factory.getbasetemp() / "submissions-fail"
+    note.unlink(missing_ok=True)
+    monkeypatch.setattr("judging.health.failing_submissions._note", lambda: note)
+
+
+@pytest.fixture(autouse=True)
 def _no_recent_restart(monkeypatch):
     """All tests share the data folder, so another test's server would look like a restart of this one's site."""
     name = f"worker-{uuid4().hex}.lock"

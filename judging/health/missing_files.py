@@ -77,7 +77,7 @@ def of_missing_files(survey: Survey) -> Iterator[Alert]:
         MISSING,
         f"{counted(len(jobs), len(tasks))} waiting for a missing or damaged file.",
         "Give every server the same storage, or copy the files from files/ of a backup. The work then goes on by itself.",
-        cause=f"{listed(sorted(servers))} cannot read {', '.join(files[:MOST_NAMED])}{more}.",
+        cause=f"The server{'s' * (len(servers) > 1)} {listed(sorted(servers))} cannot read {', '.join(files[:MOST_NAMED])}{more}.",
         # A storage that is away has a red alert of its own.
         red=MISSING.key() in red_keys or any(STORAGE.key(server) not in red_keys for server in servers),
         filter="state__exact=queued",

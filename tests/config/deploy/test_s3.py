@@ -97,7 +97,7 @@ def test_health_notices_a_wrong_bucket_or_key(s3, db):
     assert files.storage_trouble(within=60) is None
     for mistake in ("bucket_name", "secret_key"):
         s3.use(**{mistake: "wrong"})
-        assert "check its address, bucket and keys" in files.storage_trouble(within=60)
+        assert "the bucket's address and keys" in files.storage_trouble(within=60)
 
 
 @pytest.mark.quick
