@@ -34,6 +34,7 @@ EXCEPTIONS = (
     # They guard the grades.
     "tests/contests/gradebook/test_any_corrections.py",
     "tests/contests/gradebook/test_settled.py",
+    "tests/contests/site/test_points.py",
     # It corrects a problem, and answers its doubt.
     "tests/contests/api/test_whole_contest.py::test_warnings_are_checked",
     # The journeys.

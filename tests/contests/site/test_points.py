@@ -22,6 +22,7 @@ from contests.publishing.results import results
 from contests.publishing.standings import as_version_2, basis_of
 from contests.scoreboard.board import board_of
 from contests.scoreboard.worth import problems_of
+from contests.situations.settled import Cause
 from contests.standings.check import check
 from contests.standings.compute import Scoring
 from contests.standings.proved import read_ledger
@@ -35,6 +36,7 @@ from judging.queue import SourceFile
 from tests import factories
 from tests.support.contests import logged_in
 from tests.support.dropping import archive, drop
+from tests.support.holds import leave_out_trials
 from tests.support.reading import words
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
@@ -69,7 +71,7 @@ class Olympiad:
         return Assignment.objects.get()
 
     def replace(self, files):
-        fields = {"package": SimpleUploadedFile("sum.zip", archive(files)), "reason": "New tests"}
+        fields = {"package": SimpleUploadedFile("sum.zip", archive(files)), "reason": "New tests", "anyway": "on"}
         assert self.jury.post(f"/admin/contests/assignment/{self.problem.id}/replace/", fields).status_code == 302
 
     def scores(self, team, *subtasks, score=None, most=100):
@@ -82,6 +84,7 @@ class Olympiad:
         score = sum(subtasks) if score is None else score
         verdict = "Accepted" if score == most else "Partial"
         report = queue.Report(verdict=verdict, score=score, max_score=most, props=json.dumps({"groupScores": subtasks}))
+        leave_out_trials()
         job = factories.claimed(self.box)
         queue.report(job.row.id, report, token=job.row.token, runner=self.box.id)
 
@@ -101,7 +104,9 @@ class Olympiad:
         assert {row["name"]: float(row["score"]) for row in table_of(basis_of(contest, results(contest)))} == live
         table = self.jury.get("/admin/contest/olympiad/results.csv").getvalue().decode("utf-8-sig")
         rows = list(csv.reader(io.StringIO(table)))
-        assert all(any(name in row and f"{score:g}" in row for row in rows) for name, score in live.items())
+        for name, score in live.items():
+            [row] = [row for row in rows if name in row]
+            assert f"{score:g}" in row or any(cause in row[-1] for cause in Cause)
         return live
 
     @property
@@ -338,4 +343,4 @@ def test_the_dialogs_for_a_verdict_and_for_publishing_name_a_replaced_package():
 
     assert "It was judged by an earlier package with other subtasks." in words(olympiad.jury.get(dialog))
     publish = words(olympiad.jury.get(f"/admin/contests/activity/{olympiad.contest.id}/publish/"))
-    assert "The tests or limits of A have changed. Still with an earlier verdict: 1 submission." in publish
+    assert "Not settled: 1 result of A: the verdicts are from replaced tests" in publish
