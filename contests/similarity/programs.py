@@ -6,7 +6,7 @@ from uuid import UUID
 from contests.models import Assignment, ContestSubmission, SubmissionKind
 from contests.similarity.tokens import MAX_SOURCE_KB, NotComparable, Token, tokens_of
 from contests.standings.points import ACCEPTED
-from judging.files import open_file
+from judging.files.blobs import open_whole, storage
 from judging.models import SubmissionFile
 from runners.agent.errors import Unavailable
 from runners.agent.packages import output_only
@@ -48,7 +48,7 @@ def tokens_of_submission(submission: ContestSubmission) -> list[Token]:
     """Return the tokens of all its files. Raises NotComparable, StorageUnavailable."""
     tokens: list[Token] = []
     for place, sent in enumerate(files_of(submission.id)):
-        with open_file(sent.file) as stored:
+        with storage(), open_whole(sent.file.sha256) as stored:
             source = stored.read((MAX_SOURCE_KB << 10) + 1)
         offset = place * LINES_OF_A_FILE
         in_file = tokens_of(source, name_for_lexer(submission.language, sent.file_name))

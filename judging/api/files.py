@@ -23,10 +23,10 @@ from judging.api.serializers import FileBatchSerializer, RunnerAttachmentSeriali
 from judging.errors import NotFound, Refusal
 from judging.files import clean_name
 from judging.files.blobs import local_path
-from judging.files.presence import FOLDER, open_for_runner
+from judging.files.presence import FOLDER
 from judging.files.uploads import BLOCK, OCTETS, keep_all
 from judging.models import StoredFile
-from judging.queue.missing_files import open_sent_file
+from judging.queue.missing_files import open_package, open_sent_file
 from judging.transactions import let_go
 
 SHOWN_INLINE = frozenset({"text/plain", "image/png", "image/jpeg"})
@@ -55,7 +55,7 @@ class FileViewSet(ProtocolViewSet):
         stored = files.readable_by(runner, path_id(file))
         if job := getattr(stored, "sent_for", None):
             return sent(request, stored, opener=partial(open_sent_file, job=job, runner=runner))
-        return sent(request, stored, opener=open_for_runner)
+        return sent(request, stored, opener=partial(open_package, runner=runner))
 
     @extend_schema(
         operation_id="uploadFile",

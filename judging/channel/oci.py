@@ -19,6 +19,7 @@ from judging.files.images.manifest import OCI_MANIFEST, digest_of
 from judging.files.presence import open_for_runner
 from judging.files.uploads import OCTETS
 from judging.models import Job, StoredFile
+from judging.queue.missing_files import set_aside_if_missing
 from judging.text import identifier
 from judging.transactions import let_go
 
@@ -37,6 +38,9 @@ def _answered(view: View) -> View:
         try:
             response = _challenge(request) if who is None else view(request, who, **path)
         except (StorageBusy, StorageUnavailable) as away:
+            # The runner's failure may reach a server that has the file.
+            if isinstance(who, Pull) and isinstance(away, StorageUnavailable):
+                set_aside_if_missing(who.job.id, token=who.job.token, runner=who.runner)
             response = refused(HTTPStatus.SERVICE_UNAVAILABLE, "UNAVAILABLE", away.detail)
         except Refusal as refusal:
             response = refused(HTTPStatus(refusal.status), "UNSUPPORTED", refusal.detail)

@@ -1,14 +1,16 @@
 """Stored content: each file is named by its hash, in Django's default storage."""
 
 import errno
+import functools
 import hashlib
 import os
 import shutil
 import tempfile
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
-from datetime import timedelta
+from datetime import datetime, timedelta
 from pathlib import Path
+from time import monotonic
 from typing import IO
 from uuid import UUID
 
@@ -26,8 +28,9 @@ from judging.transactions import one_transaction
 
 log = structlog.get_logger()
 START_BYTES = 100
-LARGEST_HASHED = 64 * 1024**2
-"""To read more would keep a runner's request waiting for too long."""
+LARGE_BYTES = 64 * 1024**2
+TRUSTED_SECONDS = 300
+"""For this long, a large file that has not changed is not hashed again. Each failing job and each try to resume asks."""
 
 
 def blob_name(sha256: str) -> str:
@@ -44,23 +47,42 @@ def open_file(stored: StoredFile) -> IO[bytes]:
 def open_checked(sha256: str) -> IO[bytes] | None:
     """Return the content, which the caller closes, or None if it is missing, damaged or unreadable."""
     # Each kind of storage has its own exceptions.
-    with suppress(Exception), ExitStack() as stack:
-        content = stack.enter_context(default_storage.open(blob_name(sha256)))
-        digest = hashlib.sha256()
-        for chunk in content.chunks():
-            digest.update(chunk)
-        if digest.hexdigest() == sha256:
-            content.seek(0)
-            stack.pop_all()
-            return content
+    with suppress(Exception):
+        return open_whole(sha256)
     return None
 
 
+def open_whole(sha256: str) -> IO[bytes]:
+    """Return the content, which the caller closes. Raises the storage's own exceptions, and FileNotFoundError if it is damaged."""
+    with ExitStack() as stack:
+        content = stack.enter_context(default_storage.open(blob_name(sha256)))
+        if _digest(content) != sha256:
+            raise FileNotFoundError(blob_name(sha256))
+        content.seek(0)
+        stack.pop_all()
+    return content
+
+
+def _digest(content: File) -> str:
+    digest = hashlib.sha256()
+    for chunk in content.chunks():
+        digest.update(chunk)
+    return digest.hexdigest()
+
+
+@functools.lru_cache
+def _remembered_digest(name: str, _changed_at: datetime, _period: float) -> str:
+    with default_storage.open(name) as content:
+        return _digest(content)
+
+
 def is_whole(stored: StoredFile) -> bool:
-    """Return False if this file is missing, damaged or unreadable. Of a very large one, only the size is compared."""
-    if stored.size_bytes > LARGEST_HASHED:
-        with suppress(Exception), default_storage.open(blob_name(stored.sha256)) as large:
-            return bool(large.size == stored.size_bytes)
+    """Return False if this file is missing, damaged or unreadable."""
+    if stored.size_bytes > LARGE_BYTES:
+        name = blob_name(stored.sha256)
+        with suppress(Exception):
+            changed_at = default_storage.get_modified_time(name)
+            return _remembered_digest(name, changed_at, monotonic() // TRUSTED_SECONDS) == stored.sha256
         return False
     content = open_checked(stored.sha256)
     if content is not None:

@@ -156,11 +156,14 @@ def adopt_storage() -> None:
 
 
 def mark_restored(*, replaced_id: str) -> None:
-    """Write a restored database's id, unless the marker belongs to a site other than the one that the restore has replaced."""
-    site = _read_site()
-    if (site.marker or site.has_files or replaced_id) and _read_marker() in {"", replaced_id}:
+    """Write a restored database's id into a storage without a marker.
+
+    The marker of the site that was replaced stays, and the database takes its id: a copy of that site may share the storage.
+    """
+    site, found = _read_site(), _read_marker()
+    if (site.marker or site.has_files or replaced_id) and found in {"", replaced_id}:
         with one_transaction():
-            _set_id(site.marker or replaced_id or site.first_id, math.inf)
+            _set_id(found or site.marker or replaced_id or site.first_id, math.inf)
 
 
 def in_time(work: Callable[[], T], until: float) -> T:

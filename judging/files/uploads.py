@@ -221,7 +221,7 @@ def _try_bucket() -> None:
     """A full bucket still answers reads, and may take a file that is smaller than the refused one."""
     size = 1
     with suppress(OSError, ValueError):
-        size = min(int(refusal_note().read_text()), BLOCK)
+        size = min(int(refusal_note().read_text()), settings.LIMITS.submission_bytes)
     overwrite(PROBE, ContentFile(bytes(size)))
     refusal_note().unlink(missing_ok=True)
     with suppress(Exception):  # Teams can submit without the right to delete.

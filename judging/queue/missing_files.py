@@ -13,9 +13,9 @@ import structlog
 from django.db.models import F, Q, QuerySet
 
 from config.shared.database import Clock, recent
-from judging.errors import NotFound
+from judging.errors import NotFound, StorageUnavailable
 from judging.files.blobs import is_whole, open_checked
-from judging.files.presence import this_server, wait_if_away, why_away
+from judging.files.presence import open_for_runner, this_server, wait_if_away, why_away
 from judging.models import Delivery, Job, Lane, StoredFile, Thread
 from judging.queue.lock import lock_job
 from judging.queue.reroute import announce_work_of
@@ -43,6 +43,19 @@ def open_sent_file(file: StoredFile, *, job: UUID, runner: UUID) -> IO[bytes]:
     wait_if_away()
     _set_aside(job, file, runner=runner)
     raise NotFound("The server cannot read this file. The job has gone back to the queue, and waits for it.")
+
+
+def open_package(file: StoredFile, *, runner: UUID) -> IO[bytes]:
+    """As `open_for_runner`. If it is missing, set the runner's jobs aside now: a server that has it may get their reports."""
+    try:
+        return open_for_runner(file)
+    except StorageUnavailable:
+        held = Job.objects.filter(runner=runner, state=JobState.RUNNING, version__package=file)
+        with one_read():
+            leases = list(held.values_list("id", "token"))
+        for job, token in leases:
+            set_aside_if_missing(job, token=token, runner=runner)
+        raise
 
 
 def set_aside_if_missing(job: UUID, *, token: UUID | None, runner: UUID) -> bool:

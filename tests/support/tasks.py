@@ -31,6 +31,14 @@ def run_tasks(*, failing=False):
     return count
 
 
+def attempt_task(queue):
+    """Make one attempt at the next task of a queue."""
+    worker = result_of(app().job_manager.register_worker())
+    rows("UPDATE procrastinate_jobs SET scheduled_at = NULL WHERE status = 'todo' RETURNING id")
+    job = attempts.take([queue], worker=worker)
+    attempts.end(job, _error_of(job, failing=True))
+
+
 def _error_of(job, *, failing):
     try:
         attempts.perform(job)

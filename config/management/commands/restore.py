@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 from django.core.management import call_command
-from django.core.management.base import BaseCommand
+from django.core.management.base import BaseCommand, CommandError
 
 from config.backup.archive import verified
 from config.backup.failures import explained, lost_files
@@ -41,8 +41,6 @@ class Command(BaseCommand):
         self.stdout.write(f"Loaded the database of {made} and {many(len(manifest.files), 'file')}.")
         call_command("migrate", verbosity=0, stdout=self.stdout, stderr=self.stderr)
         mark_restored(replaced_id=replaced_id)
-        if cause := why_away():
-            self.stdout.write(f"The restored site does not accept this server's storage yet. {cause} {REMEDY}")
         # Before the audit, which can end the process.
         for work in AFTER_RESTORE:
             if words := work():
@@ -53,4 +51,6 @@ class Command(BaseCommand):
             if lost:
                 raise lost_files(lost, "Everything else is restored. Copy them from files/ of an earlier backup.")
         note_backup(manifest.made_at)
+        if cause := why_away():
+            raise CommandError(f"Everything is restored, but the site does not accept this server's storage yet. {cause} {REMEDY}")
         self.stdout.write("Every file matches its digest. You can start Assize.")

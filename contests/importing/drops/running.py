@@ -16,6 +16,7 @@ from contests.importing.drops.turns import Turn, TurnOver
 from contests.models import CandidateState, Drop, DropPurpose, DropState
 from contests.models.drops import IN_PROGRESS
 from contests.tasks import Queue, scratch, task
+from contests.tasks.missing_files import GIVEN_UP
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
 from judging.files import blob_name, open_file
 from judging.files.blobs import is_whole, local_path
@@ -29,7 +30,9 @@ def _show_failure(reason: str, *, contest: str) -> None:
     """Refuse the problem at which the task stopped, or else its whole drop. A new task imports the rest."""
     unfinished = Drop.objects.filter(contest=UUID(contest), state__in=IN_PROGRESS)
     if drop := unfinished.select_for_update().first():
-        if candidate := drop.candidates.filter(state=CandidateState.WAITING).first():
+        candidate = drop.candidates.filter(state=CandidateState.WAITING).first()
+        # All its problems are in the one upload that was given up.
+        if candidate and GIVEN_UP not in reason:
             mark(candidate, CandidateState.REFUSED, reason=f"Its import failed. {reason}")
         else:
             _fail(drop, reason)
@@ -73,7 +76,13 @@ def import_now(drop: Drop, *, is_agreed: bool = False) -> None:
         while unfinished.filter(id=drop.id).exists():
             oldest = unfinished.first() or drop
             is_own = oldest.id == drop.id
-            _run(oldest, is_agreed=is_own and is_agreed)
+            try:
+                _run(oldest, is_agreed=is_own and is_agreed)
+            except FileNotFoundError:
+                if is_own:
+                    raise
+                # Its own task waits for its upload. That must not fail this drop.
+                unfinished = unfinished.exclude(id=oldest.id)
     except Refusal as refusal:
         _fail_now(drop, refusal.detail)
     except Exception:

@@ -16,7 +16,7 @@ from contests.problems import packages, trials
 from contests.problems.stored_findings import records_of
 from contests.tasks import LimitExceeded, Queue, limited, scratch, task
 from judging import queue
-from judging.files import open_file
+from judging.files.blobs import open_whole
 from judging.files.problem_versions import add_version
 from judging.models import Attachment, Problem, Result, StoredFile
 from judging.transactions import one_transaction
@@ -80,7 +80,7 @@ def _complete(run: GeneratorRun, folder: Path) -> CompletePackage:
     root.mkdir()
     result = _joined_parts(run, folder / "tests.zip")
     try:
-        with open_file(incomplete) as content:
+        with open_whole(incomplete.sha256) as content:
             unpack(content, root)
         notes = fill_in_tests(root, result)
     except Invalid as error:
@@ -104,7 +104,7 @@ def _joined_parts(run: GeneratorRun, target: Path) -> Path:
         raise PackageRefused("The runner's ZIP is larger than a package can be.")
     with target.open("wb") as joined:
         for name in names:
-            with open_file(parts[name]) as part:
+            with open_whole(parts[name].sha256) as part:
                 shutil.copyfileobj(part, joined)
     return target
 

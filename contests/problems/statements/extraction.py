@@ -8,8 +8,6 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from django.core.files.storage import default_storage
-
 from contests.models.problems import HANDOUT
 from contests.problems.functions.signing import has_old_driver
 from contests.problems.naming_tests import names_of_unit_tests
@@ -25,7 +23,7 @@ from contests.problems.wrong_programs.finding import weaknesses_of
 from contests.problems.wrong_programs.sources import runs_unit_tests
 from contests.problems.wrong_programs.unsolvable import why_unsolvable
 from contests.tasks import scratch
-from judging.files import blob_name
+from judging.files.blobs import open_whole
 from judging.json_documents import read_object
 from runners.agent.errors import AgentError, Invalid
 from runners.agent.packages.examples import promised_by
@@ -45,7 +43,7 @@ NO_DIALOGUE = "Teams see no sample: the sample tests are for the validator. Add 
 
 def extract_stored(sha256: str, problem_type: str) -> Statement:
     """Store the contents of a package that is in the storage."""
-    with scratch() as work, default_storage.open(blob_name(sha256)) as stream:
+    with scratch() as work, open_whole(sha256) as stream:
         root = work / "package"
         root.mkdir()
         try:

@@ -3,7 +3,7 @@
 import json
 import os
 import zipfile
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 
 import psycopg
 import pytest
@@ -259,7 +259,8 @@ def test_a_restore_writes_the_id_of_its_backup_but_replaces_no_other_sites(elsew
     with elsewhere():
         if marker:
             default_storage.save(presence.MARKER, ContentFile(marker))
-        restored(tmp_path / "backup.zip")
+        with pytest.raises(CommandError, match="does not accept") if marker else nullcontext():
+            restored(tmp_path / "backup.zip")
         assert start_of(presence.MARKER) == (marker or own)
         assert presence.why_away() == (marker and presence.FOREIGN)
 

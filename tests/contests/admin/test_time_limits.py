@@ -265,10 +265,12 @@ def test_a_grader_that_always_accepts_lets_a_correct_solution_lose_points(client
     grading = {"data/secret/testdata.yaml": f"on_reject: continue\ngrader_flags: {flag}\nrange: 0 100"}
     drop(client, contest, A=problem("Oak", "type: scoring") | grading | {"submissions/accepted/a.py": "print(3)"})
 
-    report_all(box, verdict=Verdict.PARTIAL, score=70, max_score=100)
+    # It is timed first, and then tried with the limit that this has set.
+    for _ in range(2):
+        report_all(box, verdict=Verdict.PARTIAL, score=70, max_score=100)
+        page = words(client.get(PAGE))
 
-    page = words(client.get(PAGE))
-    assert ("Proposed: 4 s" in page) is is_expected
+    assert ("Oak 4 s" in page) is is_expected
     assert ("accepted/a.py: the grader accepts it with only 70 of 100 points" in page) is is_expected
 
 

@@ -6,6 +6,7 @@ from datetime import timedelta
 import pytest
 from django.contrib.admin.models import LogEntry
 from django.contrib.auth.models import User
+from django.core.files.storage import default_storage
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import CommandError, call_command
 from django.db import connection
@@ -13,12 +14,13 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from contests.importing.drops import problem_import, states
+from contests.importing.drops.turns import TurnOver
 from contests.importing.problems import adding
 from contests.models import Activity, Assignment, Drop, Round
 from contests.schedule import prepare
-from contests.tasks import LimitExceeded
+from contests.tasks import LimitExceeded, Queue, missing_files
 from contests.tasks.status import backlogs
-from judging.files import collect_unattached
+from judging.files import blob_name, collect_unattached
 from judging.models import ProblemVersion, StoredFile
 from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
 from tests.support.dropping import archive, confirm, drop, drop_from_page, problem, under
@@ -26,7 +28,7 @@ from tests.support.foreign_problems import pairs, write_files
 from tests.support.levels import first_in_gate
 from tests.support.operators import client
 from tests.support.reading import attributes, elements, links, texts, words
-from tests.support.tasks import run_tasks, waiting_tasks
+from tests.support.tasks import attempt_task, run_tasks, waiting_tasks
 
 __all__ = ["client"]
 
@@ -98,6 +100,24 @@ def test_drops_get_their_letters_in_order_also_if_a_program_waits_for_the_last(c
     assert letters() == ["A Oak", "B Elm", "C Ash"]
     run_tasks()
     assert ProblemVersion.objects.count() == 3
+
+
+def test_a_drop_whose_upload_is_missing_fails_no_other_and_is_given_up_whole(client, contest, monkeypatch):
+    def lose_upload():
+        default_storage.delete(blob_name(Drop.objects.get().upload.sha256))
+        raise TurnOver
+
+    before_preparing(monkeypatch, "p2", lose_upload)
+    drop_from_page(client, contest, {"cup.zip": archive(THREE)})
+    attempt_task(Queue.IMPORTS)
+    attempt_task(Queue.IMPORTS)
+
+    client.post(f"{PAGE}add", {"package": SimpleUploadedFile("fir.zip", archive(problem("Fir")))})
+    assert letters() == ["A Oak", "B Fir"]
+
+    assert missing_files.give_up_tasks([miss.id for miss in missing_files.waiting_tasks()]) == 1
+    attempt_task(Queue.IMPORTS)
+    assert Drop.objects.filter(state="failed").count() == 1
 
 
 def test_cancelling_keeps_what_was_added_and_names_the_rest(client, contest, monkeypatch):

@@ -77,8 +77,20 @@ def test_the_job_waits_aside_uses_no_lease_and_goes_on_by_itself(api, work, stor
     assert audit().result == AuditResult.EQUAL
 
 
+def test_the_server_that_misses_a_package_sets_the_job_aside_before_any_report(api, work, storage):
+    factories.submission(work)
+    job = api.claim()
+    (storage / blob_name(job["packageSha256"])).unlink()
+
+    assert api.get(f"runner/files/{job['packageFileId']}").status_code == 503
+
+    assert Job.objects.values_list("state", "deliveries").get() == ("queued", 0)
+
+
+@pytest.mark.parametrize("large_bytes", [0, 100])
 @pytest.mark.parametrize("damage", ["deleted", "changed"])
-def test_a_failure_that_the_package_explains_is_not_counted(api, work, storage, damage):
+def test_a_failure_that_the_package_explains_is_not_counted(api, work, storage, monkeypatch, *, damage, large_bytes):
+    monkeypatch.setattr(files.blobs, "LARGE_BYTES", large_bytes)
     factories.submission(work)
     job = api.claim()
     DAMAGES[damage](storage / blob_name(job["packageSha256"]))
