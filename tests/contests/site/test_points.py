@@ -288,7 +288,7 @@ def test_results_of_version_2_stay_and_say_that_points_were_corrected(monkeypatc
     olympiad.replace(with_subtasks(small=3, large=7))
     assert publishing.superseded(published) == "superseded by changes since"
 
-    publishing.publish(olympiad.contest.id, by="user:1", reason="Corrected", despite=[publishing.Override.OPEN])
+    publishing.publish(olympiad.contest.id, by="user:1", reason="Corrected", despite=list(publishing.Override))
     assert "corrected since" not in words(Client().get("/contests/olympiad/results"))
     assert "The upgrade corrected" not in olympiad.overview
 

@@ -1,5 +1,6 @@
 """A team's whole contest in a real browser, on a desktop, on a phone, and by keyboard alone."""
 
+import re
 from dataclasses import replace
 from datetime import timedelta
 
@@ -95,7 +96,7 @@ def test_from_the_countdown_to_the_final_result(visit, shoot, contest, size):
     contest.at("results shown")
     page.goto("/contests/cup/scoreboard")
     assert page.get_by_text("Frozen since").count() == 0
-    page.get_by_text("Ended").first.wait_for()
+    page.get_by_text(re.compile("Ended")).first.wait_for()
     shoot(page, f"team-final-{name}")
 
 
@@ -180,7 +181,7 @@ def test_a_whole_contest_by_keyboard_alone(visit, contest):
     contest.at("results shown")
     come_back_to(page)
     page.get_by_text("Frozen since").wait_for(state="detached")
-    page.get_by_text("Ended").wait_for()
+    page.get_by_text(re.compile("Ended")).wait_for()
 
 
 def test_a_file_says_its_problem_and_language_and_another_one_says_them_anew(visit, contest):

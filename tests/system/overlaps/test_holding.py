@@ -14,7 +14,6 @@ from config.shared.database import database_now
 from contests.changes.path import find_effects, make_change
 from contests.models import Activity, Assignment
 from contests.pools.routing import pin
-from contests.problems.holds import review_holds
 from contests.schedule.contest_changes import EndNow, SetTimes
 from contests.schedule.store import Unconfirmed, change_times, count_late
 from judging import queue
@@ -24,6 +23,7 @@ from judging.senders import after_senders
 from judging.transactions import joint_transaction
 from runners.models import Pool, Runner
 from tests import factories
+from tests.support.holds import leave_out_trials
 from tests.support.locks import in_own_session, until_waiting
 from tests.support.meeting import thread_locked
 from tests.support.open_forms import OpenForm, form_with, posted, values_in
@@ -154,13 +154,13 @@ def test_a_change_holds_no_sender_before_its_commit_and_a_trial_never(cup, is_id
         change_times(cup.activity.id, SetTimes(cup.activity.opens_at, cup.activity.closes_at + timedelta(minutes=1)))
         sent.append(elsewhere(impatient, lambda: cup.sent(cup.otters)))
 
+    leave_out_trials()
     sent = [] if is_idle else [cup.sent(cup.otters)]
     assert Lane.objects.get().active is not is_idle
     find_effects([cup.activity.id], change)
     make_change([cup.activity.id], change)
 
     assert len(sent) == 3 - is_idle
-    review_holds()  # The first submission did not wait for the change to end its problem's hold.
     assert factories.claimed(factories.box()).row.submission == sent[0].id
     queue.sweep()
     assert Lane.objects.get().active
