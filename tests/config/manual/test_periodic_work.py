@@ -10,4 +10,4 @@ from config.shared.registry import PERIODIC, Every
 def test_the_reapers_page_names_all_its_work():
     page = (PROJECT / "docs/operate/reaper.md").read_text()
 
-    assert [str(step) for step in PERIODIC if step.every is not Every.DAY and str(step) not in page.lower()] == []
+    assert [str(step) for step in PERIODIC if step.every is not Every.DAY and str(step).lower() not in page.lower()] == []

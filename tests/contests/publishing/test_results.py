@@ -105,7 +105,7 @@ def test_awards_are_published_and_results_are_final_once_nothing_is_open(cup, cl
     assert not any("not final" in words(reader.get(board)) for board, reader in boards.items())
     assert texts(public.get("/contests/cup/results"), "td:nth-child(2)") == [
         "Ravens Lake School Gold medal Highest honors First to solve: A Group winner: North",
-        "Otters Bronze medal Highest honors",
+        "Otters the jury added 30 min Bronze medal Highest honors",
     ]
     made = publishing.newest(cup.activity)
     tsv = (

@@ -19,6 +19,7 @@ from contests.models import Shadow, ShadowObject
 from judging import queue
 from judging.models import Submission
 from tests.support.dropping import archive
+from tests.support.holds import leave_out_trials
 from tests.support.live_server import PROJECT, Server
 from tests.support.patience import until
 from tests.support.reading import texts, words
@@ -52,6 +53,7 @@ def test_one_assize_shadows_another_and_lists_only_the_planted_difference(primar
     monkeypatch.setenv("ASSIZE_PRIMARY_PASSWORD", key := create_key(cup.activity, name="shadow", role="analyst"))
     command = ["shadow", "second", f"http://127.0.0.1:{primary.port}/api/ccs/contests/cup", "--user", "shadow"]
     copies = second.submissions.all()
+    leave_out_trials()
     rejudged = cup.judged(cup.otters, "Wrong answer")
     with running(command, tmp_path):
         until(copies.exists)
