@@ -115,6 +115,8 @@ FROM_DRAWN = (_THREADS, _SUBMISSIONS, _FILES, _JOBS, _DELIVERIES, _RESULTS, _REC
 _MARKS = """
 UPDATE judging_submission SET excluded_at = now(), excluded_reason = 'bench' WHERE id IN (SELECT submission FROM drawn WHERE g %% 10007 = 0)
 """
+# Otherwise every verdict would be older than its problem's limits, and so outdated.
+_LIMITS_FIRST = f"UPDATE judging_ledgerrecord SET at = at - interval '{DAYS + 1} days' WHERE thread = ANY(%(lanes)s::uuid[])"
 _SEEN = "UPDATE runners_runner SET last_seen_at = now() WHERE id <> ALL((%(runners)s::uuid[])[1:3])"
 
 
@@ -135,7 +137,7 @@ def populate(straight: Connection, count: int) -> None:
         "version": into.version, "source": into.source,
     }  # fmt: skip
     for statement in (
-        _DRAWN, _THREADS, _SUBMISSIONS, _FILES, _JOBS, _REJUDGES, _DELIVERIES, _RESULTS, _RECORDS, _MARKS, _SEEN,
+        _LIMITS_FIRST, _DRAWN, _THREADS, _SUBMISSIONS, _FILES, _JOBS, _REJUDGES, _DELIVERIES, _RESULTS, _RECORDS, _MARKS, _SEEN,
     ):  # fmt: skip
         straight.execute(statement, values)
     straight.execute("DROP TABLE drawn")

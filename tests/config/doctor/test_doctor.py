@@ -18,7 +18,7 @@ from msgspec.structs import replace
 from config.doctor import database, proxy
 from contests.tasks.tables import rows
 from contests.tasks.worker import Worker
-from judging.models import StoredFile
+from judging.models import StorageMarker, StoredFile
 from tests import factories
 from tests.support.channel import serving
 from tests.support.ledger import damage, diverged, role_of_application
@@ -116,13 +116,14 @@ def test_serve_refuses_a_database_that_needs_migrating(monkeypatch):
 def test_a_wrong_folder_a_broken_storage_and_a_full_disk_are_found(settings, tmp_path, monkeypatch):
     factories.stored_file()
     store_in(settings, tmp_path / "other")
-    assert "ERROR storage: This server does not have the site's files. Its folder of files is empty" in doctor()
+    assert "ERROR storage: This server does not have the site's files. Its storage has no marker" in doctor()
     factories.stored_file(b"another")
     assert "ERROR files: The storage lacks 1 of 2" in doctor()
     (tmp_path / "no folder").touch()
     store_in(settings, tmp_path / "no folder")
     assert "The file assize-storage-id cannot be read: [Errno 20]" in doctor()
     StoredFile.objects.all().delete()
+    StorageMarker.objects.all().delete()
     assert "ERROR storage: A file cannot be written" in doctor()
     monkeypatch.setattr("config.disk.free_bytes", lambda _: 1024)
     assert "ERROR disk: The disk of" in doctor()
