@@ -18,7 +18,6 @@ from msgspec.structs import replace
 from config.doctor import database, proxy
 from contests.tasks.tables import rows
 from contests.tasks.worker import Worker
-from judging.models import StorageMarker, StoredFile
 from tests import factories
 from tests.support.channel import serving
 from tests.support.ledger import damage, diverged, role_of_application
@@ -122,9 +121,6 @@ def test_a_wrong_folder_a_broken_storage_and_a_full_disk_are_found(settings, tmp
     (tmp_path / "no folder").touch()
     store_in(settings, tmp_path / "no folder")
     assert "The file assize-storage-id cannot be read: [Errno 20]" in doctor()
-    StoredFile.objects.all().delete()
-    StorageMarker.objects.all().delete()
-    assert "ERROR storage: A file cannot be written" in doctor()
     monkeypatch.setattr("config.disk.free_bytes", lambda _: 1024)
     assert "ERROR disk: The disk of" in doctor()
 

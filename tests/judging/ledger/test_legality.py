@@ -146,6 +146,12 @@ def _(log):
     log.forge(T.REQUEUED, job(1), **BY_BOX, cause=Cause.INFRASTRUCTURE.value, **TOKEN, reason="it crashed")
 
 
+@refused("given up while not queued")
+def _(log):
+    held(log)
+    log.forge(T.REQUEUED, job(1), cause=Cause.FILE_LOST.value, reason="lost")
+
+
 @refused("failed with deliveries left")
 def _(log):
     held(log)
