@@ -31,6 +31,10 @@ EXCEPTIONS = (
     "tests/contests/problems/test_holds.py",
     # It guards a verdict, and needs a whole trial for that.
     "tests/contests/problems/test_default_python.py::test_a_solution_that_passes_only_in_pypy",
+    # It opens the overview, Health and three lists.
+    "tests/contests/admin/test_waits_are_told.py::test_runs_that_bring_no_result",
+    # It adds problems until their drop is too large.
+    "tests/system/hostile/test_packages.py::test_problems_that_link_to_the_same_files",
     # They guard the grades.
     "tests/contests/gradebook/test_any_corrections.py",
     "tests/contests/gradebook/test_settled.py",

@@ -159,7 +159,7 @@ def test_a_guess_is_asked_about_also_if_a_program_waits_for_the_import(client, c
     run_tasks()
     assert not Assignment.objects.exists()
 
-    assert drop(client, contest, moat=ONLY_SAMPLES, sum=problem("Sum")).status_code == 200
+    assert drop(client, contest, moat=ONLY_SAMPLES, sum=problem("Sum")).status_code == 422
 
     assert [one.problem.title for one in Assignment.objects.all()] == ["Sum"]
 

@@ -321,6 +321,7 @@ def test_replace_zip_answers_at_once_and_shows_a_guess_on_the_problem_s_page(cli
     assert letters() == ["A tree"]
 
 
+@pytest.mark.django_db(transaction=True)
 def test_a_contest_package_is_read_by_a_task_once_and_its_guesses_are_shown(client, contest, monkeypatch):
     files = TWO_READINGS | {"contest.yaml": "name: Forest Cup", "teams.json": '[{"id": "t1", "name": "Owls"}]'}
     address = f"/admin/contests/activity/{contest.id}/import-package/"

@@ -171,7 +171,7 @@ def test_problems_that_link_to_the_same_files_count_them_each(contest, monkeypat
     for number in range(10):
         files |= {f"task{number}/problem.yaml": OAK["problem.yaml"], f"task{number}/data/secret": Path("../../shared")}
 
-    outcomes = list(drop(contest, io.BytesIO(archive(files)), accept_guesses=True))
+    outcomes = list(drop(contest, io.BytesIO(archive(files)), accept_guesses=True, is_agreed=True))
 
     assert outcomes[2].state == State.ADDED
     assert "more than the limit of 8 MB" in outcomes[9].reason

@@ -11,6 +11,7 @@ from django.urls import reverse
 from contests import publishing
 from contests.models import Activity, Assignment, Publication
 from contests.models.problems import EarlierWorth
+from contests.scoreboard.unfitting import leave_alone, unfitting_in
 from contests.standings import __main__ as standings
 from contests.submissions import rulings
 from judging.models import AlertPeriod
@@ -19,6 +20,7 @@ from runners.models import Runner
 from tests.factories import logged_in
 from tests.support.checker import checked, publish
 from tests.support.machines import reference_runner
+from tests.support.open_forms import form_with, values_in
 from tests.support.rankings import grades_of, ranking_of
 from tests.support.reading import attributes, words
 from tests.support.releases import NINTH, only, since
@@ -43,13 +45,26 @@ def corrected(grades):
     return [heading, *([*row[:-2], row[-2] and "610", row[-1]] for row in rows)]
 
 
+def assert_settled_grades(contest, teacher, before):
+    """Once the questions about points are answered, only outdated verdicts and their totals are left out."""
+    for found in unfitting_in(contest):
+        leave_alone(found)
+    heading, *rows = grades_of(contest, teacher)
+    assert heading == before[0]
+    for row, old in zip(rows, before[1:], strict=True):
+        # What was published as final stays settled.
+        is_outdated = "replaced tests" in old[-1] and not Publication.objects.filter(activity=contest).exists()
+        left_out = {"Replaced (10)", "Total"} if is_outdated else set()
+        assert row[:-1] == ["" if title in left_out else cell for title, cell in zip(heading[:-1], old[:-1], strict=True)]
+
+
 @since(NINTH)
 def test_own_judges_results_give_the_rankings_and_grades_of_the_release(release):
     teacher = browser_of("teacher")
 
     for contest in Activity.objects.filter(slug__in=release.rankings):
         assert ranking_of(contest) == release.rankings[contest.slug]
-        assert grades_of(contest, teacher) == corrected(release.grades[contest.slug])
+        assert_settled_grades(contest, teacher, corrected(release.grades[contest.slug]))
 
     assert release.rankings["studio"]["Kim"]["total"] == (547.2 if release.name == NINTH else 629)
 
@@ -115,16 +130,16 @@ def test_dropped_unit_tests_keep_their_points_and_take_a_further_program():
 @only(NINTH)
 def test_a_drop_that_asked_takes_its_answer():
     teacher, problems = browser_of("teacher"), "/admin/contest/units/problems/"
-    page = teacher.get(problems)
-    assert "Which file do pupils write?" in words(page)
-    [address] = attributes(page, "[data-guesses]", "action")
-    readings = attributes(page, "[data-guesses] [name=candidate]", "value")
+    assert "has a new question about these unit tests" in words(teacher.get(problems))
 
-    teacher.post(address, {"candidate": readings[0]})
-    run_tasks()
+    # The first answer brings today's question.
+    for _ in range(2):
+        page = teacher.get(problems)
+        teacher.post(attributes(page, "[data-guesses]", "action")[0], values_in(form_with(page.content.decode(), "candidate")))
+        run_tasks()
 
     assert Assignment.objects.filter(round__activity__slug="units").count() == 2
-    assert "Which file do pupils write?" not in words(teacher.get(problems))
+    assert not attributes(teacher.get(problems), "[data-guesses]", "action")
 
 
 @since(NINTH)
