@@ -19,6 +19,7 @@ from judging.files.blobs import blob_name, local_path
 from judging.files.images import IMAGE_TYPE, archive, push
 from judging.files.images.manifest import digest_of
 from judging.models import ImageBlob, JudgeImage, Problem, ProblemVersion
+from judging.queue.missing_files import resume_found
 from runners.keys import new_id
 from tests import factories
 from tests.factories import ProblemFactory, UserFactory
@@ -216,6 +217,7 @@ def test_no_job_is_given_up_because_its_image_could_not_be_read_for_a_moment(hal
 
     away.rename(content)
     clock.forward(seconds=101)
+    resume_found()
 
     hall.handed(lines[1], job)
 
