@@ -10,6 +10,7 @@ from django.core.files.storage import default_storage
 from config import launch
 from judging.files import blob_name
 from judging.models import Job
+from judging.queue.missing_files import misses, resume_found
 from tests.support import ledger
 from tests.support.channel import stored
 from tests.support.fleets import submission
@@ -88,11 +89,16 @@ def test_a_job_waits_for_its_package_without_spending_a_lease(start, tmp_path, t
         path.write_bytes(content[::-1] if damage == "altered" else content[:-9])
     try:
         start("one", "backoff.SHORTEST_S = 0.05; troubles.WITHHELD_S = 4", "--transport", transport)
-        until(lambda: stored(job).releases, 60)
-        assert any(". one cannot fetch it" in each for each in alerts())
+        # The server notices a missing package. Only the runner hashes one that was sent.
+        if damage == "missing":
+            until(misses().exists, 60)
+        else:
+            until(lambda: stored(job).releases, 60)
+            assert any(". one cannot fetch it" in each for each in alerts())
     finally:
         path.write_bytes(content)
 
+    resume_found()
     until(lambda: stored(job).state == "completed", 60)
 
     assert (stored(job).result.verdict, stored(job).deliveries) == ("Accepted", 1)
