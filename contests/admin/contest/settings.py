@@ -62,7 +62,7 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
         label="Time zone",
         choices=lambda: [(name, name) for name in sorted(available_timezones())],
         widget=UnfoldAdminSelectWidget,
-        help_text="The list of contests and the published results use it. Elsewhere, $teams and you see your own devices' time.",
+        help_text="Public lists and the published results use it. Elsewhere, $teams and you see your own devices' time.",
     )
     scoring = forms.ChoiceField(label="Places are decided by", choices=PLACES, widget=UnfoldAdminSelectWidget)
     reason = forms.CharField(

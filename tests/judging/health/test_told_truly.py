@@ -216,7 +216,7 @@ def test_an_unwell_runner_that_dies_is_not_called_mended(lesson, clock, listener
     assert listeners[0].receiver.messages[1:] == ["No longer an alert: lab-01 is unwell, and claims nothing. The runner no longer answers."]
 
 
-MEASURED = {"server", "disk", "storage", "audit", "maintenance", "given-up", "late", "behind", "clock", "too-old"}
+MEASURED = {"server", "disk", "storage", "audit", "maintenance", "missing-files", "given-up", "late", "behind", "clock", "too-old"}
 """On a sound site, these faults are over whatever they were about. Any other ends unmended if its subject has vanished."""
 
 
