@@ -9,8 +9,8 @@ from django.utils.safestring import SafeString
 
 from config.shared.hooks import StartupHook
 from contests.models import Activity, Assignment
-from judging.health.alerts import NO_PROOF, Alert, Kind, Link, Mend, source
-from judging.health.survey import Survey
+from judging.alerts.kinds import NO_PROOF, Alert, FixPage, Kind, Link, source
+from judging.capacity.survey import Survey
 from judging.models.present import lanes_without_tests
 from judging.text import identifier
 
@@ -74,7 +74,7 @@ class Trouble:
     matter: str
     bold: str
     rest: str
-    mend: Link
+    fix_page: Link
     address: "StrOrPromise"
     where: Activity | None = None
     red: bool = False
@@ -97,7 +97,7 @@ def _still_without_tests(subject: str, _survey: Survey) -> str:
     return "" if named.exclude(lane__in=lanes_without_tests()).exists() else NO_PROOF
 
 
-TROUBLE = Kind("trouble", Mend.CONTEST, "a-problem-cannot-be-judged-or-run", _still_without_tests)
+TROUBLE = Kind("trouble", FixPage.CONTEST, "a-problem-cannot-be-judged-or-run", _still_without_tests)
 
 
 @source("the contests' problems", TROUBLE)
@@ -111,7 +111,7 @@ def alerts_of_contests(survey: Survey) -> Iterator[Alert]:
             words,
             trouble.rest,
             subject,
-            trouble.mend,
+            trouble.fix_page,
             red=trouble.red,
             address=trouble.address,
             concerns=frozenset([trouble.where.id] if trouble.where else []),

@@ -21,13 +21,13 @@ from contests.submissions.export_files import remove_old_exports
 from contests.submissions.rejudge_outdated import note_other_code, rejudge_outdated
 from contests.tasks.alerts import alerts_of_tasks
 from contests.tasks.missing_files import give_up_tasks, waiting_tasks
-from judging.health.alerts import ALERTS
-from judging.health.coverage import COMING_CONTESTS, EXPECTED_WORK, PATIENT_LANES
-from judging.health.fleets import AWAITED_POOLS
-from judging.health.given_up import SETTLED
-from judging.health.missing_files import TASKS, Tasks
-from judging.health.needs import FORECASTS
-from judging.health.spare_runners import NEEDED_WORKERS
+from judging.alerts.checks.missing_files import TASKS, Tasks
+from judging.alerts.kinds import ALERTS
+from judging.capacity.coverage import COMING_CONTESTS, EXPECTED_WORK, PATIENT_LANES
+from judging.capacity.fleets import AWAITED_POOLS
+from judging.capacity.given_up import SETTLED
+from judging.capacity.needs import FORECASTS
+from judging.capacity.spare_runners import NEEDED_WORKERS
 from judging.ledger import covered
 from judging.queue.allowed_languages import ALLOWED_LANGUAGES
 from judging.queue.submit import HOLD_REVIEWS

@@ -6,8 +6,8 @@ from config.shared.admin.side_bar import MENU, Group, MenuEntry
 from config.shared.loop import Loop
 from config.shared.registry import COMPANIONS, EXPLANATIONS
 from judging.admin.dashboard import health_mark
+from judging.alerts.watch import EVERY, Watcher, check_storage, show_life
 from judging.files.presence import refusal_if_away
-from judging.health.watch import EVERY, Watcher, check_storage, show_life
 from judging.models import Delivery, Installation, Job, Lane, LedgerRecord
 
 EXPLANATIONS.add(refusal_if_away)

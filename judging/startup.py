@@ -6,11 +6,11 @@ from django.core.management import call_command
 
 from config.shared.registry import HASH_RENEWED, PERIODIC, Every, Periodic
 from config.shared.scratch_folders import tidy_data_folder
+from judging.alerts.checks.clock import correct_future_times
+from judging.alerts.ping import ping_if_due
+from judging.alerts.watch import note_alerts, tell_receivers
+from judging.capacity.fleets import time_starts
 from judging.files import collect_unattached
-from judging.health.clock import correct_future_times
-from judging.health.fleets import time_starts
-from judging.health.ping import ping_if_due
-from judging.health.watch import note_alerts, tell_receivers
 from judging.models.answers import forget_old_answers
 from judging.models.tokens import keep_tokens
 from judging.queue import close_if_drained, forget_gone, learn_abilities, verify, work_off

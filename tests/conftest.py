@@ -244,7 +244,7 @@ class Clock:
 @pytest.fixture(autouse=True)
 def _no_recent_answers(monkeypatch):
     """A test changes the site faster than pages expect."""
-    monkeypatch.setattr("judging.health.recent.LONGEST_SECONDS", 0)
+    monkeypatch.setattr("judging.alerts.recent.LONGEST_SECONDS", 0)
 
 
 @pytest.fixture(autouse=True)
@@ -260,7 +260,7 @@ def _no_failed_submissions(monkeypatch, tmp_path_factory):
     """All tests share the data folder, so the failures of other tests would raise an alert in this one."""
     note = tmp_path_factory.getbasetemp() / "submissions-fail"
     note.unlink(missing_ok=True)
-    monkeypatch.setattr("judging.health.failing_submissions._note", lambda: note)
+    monkeypatch.setattr("judging.alerts.checks.failing_submissions._note", lambda: note)
 
 
 @pytest.fixture(autouse=True)

@@ -12,9 +12,9 @@ from django.core.files.storage import default_storage
 from django.db.migrations.recorder import MigrationRecorder
 from django.utils.timesince import timesince
 
+from judging.alerts.kinds import Alert, Kind, Link, known_alerts, shortened, source
+from judging.capacity.survey import Survey
 from judging.files.blobs import storage
-from judging.health.alerts import Alert, Kind, Link, known_alerts, shortened, source
-from judging.health.survey import Survey
 from judging.models import Submission
 
 LAST_BACKUP = "last-backup"

@@ -19,7 +19,7 @@ from config.backup.postgres import Session, column
 from contests.models.webhooks import PAUSE_SQL
 from contests.tasks.status import TABLES as TASK_TABLES
 from judging.files.blobs import blob_name
-from judging.health.schema import known_migrations
+from judging.schema import known_migrations
 
 # `migrate` and the periodic jobs fill these in an installation that nobody has used.
 _BOOKKEEPING = {

@@ -13,7 +13,7 @@ from psycopg import IsolationLevel
 
 from config.backup import postgres, room, stored
 from config.backup.archive import DATABASE, FILES, FORMAT, MANIFEST, Manifest, add, chunks
-from judging.health.schema import applied_migrations, known_migrations
+from judging.schema import applied_migrations, known_migrations
 
 ATTEMPTS = 10
 

@@ -13,7 +13,7 @@ from django.utils import timezone
 from config.dev_postgres.binaries import OLDEST
 from config.disk import why_full
 from contests.accounts.ownership import openid_accounts_with_password
-from judging.health import schema
+from judging import schema
 from runners.agent.rules.validation import first_names
 
 Findings = Iterator[checks.CheckMessage]

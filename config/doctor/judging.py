@@ -4,12 +4,12 @@ from collections.abc import Iterator
 
 from django.core import checks
 
-from judging.health.alerts import Alert
-from judging.health.coverage import expected_work
-from judging.health.current_alerts import current_alerts
-from judging.health.receivers import addresses
-from judging.health.server_alerts import NO_SERVER, disk_alerts
-from judging.health.work_alerts import MAINTENANCE
+from judging.alerts.checks.servers import NO_SERVER, disk_alerts
+from judging.alerts.checks.work import MAINTENANCE
+from judging.alerts.current import current_alerts
+from judging.alerts.kinds import Alert
+from judging.alerts.receivers import addresses
+from judging.capacity.coverage import expected_work
 from judging.models import Installation, Maintenance
 
 

@@ -16,11 +16,11 @@ from django.utils import timezone
 from config.backup import history, stored
 from config.disk import least_room
 from config.doctor.judging import finding_of
+from judging.alerts.checks.servers import disk_alerts
+from judging.capacity.survey import Survey
 from judging.errors import Refusal
 from judging.files.blobs import blob_name, local_path, start_of
 from judging.files.presence import MARKER, REMEDY, UNREADABLE, why_away
-from judging.health.server_alerts import disk_alerts
-from judging.health.survey import Survey
 from judging.models import StoredFile
 
 LOW_BYTES = 2 * 1024**3

@@ -4,8 +4,8 @@ import time
 from collections.abc import Mapping
 
 from config.standalone.parts import Say
-from judging.health.incidents import news_for
-from judging.health.messages import begun_paragraphs, ended_paragraphs
+from judging.alerts.incidents import news_for
+from judging.alerts.messages import begun_paragraphs, ended_paragraphs
 
 EVERY_SECONDS = 5
 

@@ -4,7 +4,7 @@ from pathlib import Path
 
 from config.disk import FULL_BYTES, MIB, least_room
 from config.standalone.parts import Say
-from judging.health.server_alerts import RELIEF
+from judging.alerts.checks.servers import RELIEF
 
 
 class DiskWatch:

@@ -34,8 +34,8 @@ from judging.api.base import account, actor, note_commit
 from judging.api.documents import TagsSerializer
 from judging.api.permissions import IsOperatorOfSite
 from judging.api.strict import ActSerializer
+from judging.capacity.stranding import stranded_by
 from judging.errors import NotAllowed
-from judging.health.stranding import stranded_by
 from judging.queue.runner_locks import runners_lock
 from judging.text import many
 from runners.pool_names import new_pool_warnings

@@ -35,8 +35,8 @@ from contests.visibility import PAGE, activity_of, is_open, one_of, page_before,
 from judging.api.base import PeopleViewSet, account, actor, note_commit
 from judging.api.idempotency import KEY, key_of
 from judging.api.permissions import READ_REPORT
+from judging.capacity.place_in_queue import waiting
 from judging.errors import MalformedRequest, NotFound, StorageUnavailable
-from judging.health.place_in_queue import waiting
 from judging.models import present_version
 from judging.notify import Poll
 from judging.queue import Receipt

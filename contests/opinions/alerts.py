@@ -13,8 +13,8 @@ from contests.models import ContestSubmission, SubmissionKind
 from contests.models.opinions import Finding, VerdictCheck
 from contests.opinions.faults import accusations, advice_on_ties, lone_results
 from contests.opinions.wrong_runners import MISJUDGED
-from judging.health.alerts import Alert, Kind, Link, Mend, source
-from judging.health.survey import Survey
+from judging.alerts.kinds import Alert, FixPage, Kind, Link, source
+from judging.capacity.survey import Survey
 from judging.text import listed, many
 from runners.models import Runner, RunnerState
 
@@ -37,7 +37,7 @@ ByRunner = dict[UUID, list[Dispute]]
 
 
 # Its end shows that an operator has acted, or that another runner is wrong. It does not show a repair.
-VERDICTS = Kind("verdicts", Mend.RUNNERS, "verdicts-are-wrong-or-vary")
+VERDICTS = Kind("verdicts", FixPage.RUNNERS, "verdicts-are-wrong-or-vary")
 
 
 @source("second opinions", VERDICTS)

@@ -11,7 +11,7 @@ from contests.access import ended_now, started_now
 from contests.models import Activity, Assignment, Reservation
 from contests.models.options import ContestKind
 from contests.visibility import not_over
-from judging.health.coverage import ExpectedWork
+from judging.capacity.coverage import ExpectedWork
 from judging.rules.states import Priority
 
 CONTEST = "round__activity__"

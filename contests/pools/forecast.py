@@ -21,10 +21,10 @@ from contests.models import Activity, Assignment, Participant, Round
 from contests.models.options import ContestKind
 from contests.pools.expected import CAN_WAIT, END, START, expected_work, reserved_pools, work_of
 from contests.standings.points import ACCEPTED
-from judging.health.coverage import SOON
-from judging.health.job_times import busy_seconds, with_lease
-from judging.health.needs import Demand, demands_of
-from judging.health.survey import Survey
+from judging.capacity.coverage import SOON
+from judging.capacity.job_times import busy_seconds, with_lease
+from judging.capacity.needs import Demand, demands_of
+from judging.capacity.survey import Survey
 from judging.models import Job, Lane, Result
 from judging.models.present import present_version_id
 from judging.verification import checker_trial, wrong_programs

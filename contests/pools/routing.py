@@ -17,8 +17,8 @@ from contests.access import ended_now
 from contests.models import Activity, Assignment, ContestOptions, Round, options_of
 from contests.models.problems import LANES_OF_A_PART, CheckedWarnings, HiddenOutput, add_answers
 from judging import queue
+from judging.capacity.coverage import WITH_LANGUAGES
 from judging.errors import NotFound
-from judging.health.coverage import WITH_LANGUAGES
 from judging.json_documents import read_object
 from judging.models import Hold, Lane, Problem, ProblemVersion, VerificationState
 from judging.notify import announce

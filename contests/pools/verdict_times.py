@@ -7,9 +7,9 @@ from django.db import connection
 from django.db.models import F, QuerySet
 
 from contests.models import Activity
-from judging.health.backlogs import BEARABLE
-from judging.health.history import STEPS
-from judging.health.job_times import judged_at
+from judging.capacity.backlogs import BEARABLE
+from judging.capacity.history import STEPS
+from judging.capacity.job_times import judged_at
 from judging.models import Job, Lane
 
 MOST_NAMED = 3

@@ -21,10 +21,10 @@ from contests.problems.default_python import settle_default_python
 from contests.problems.doubts import Review, review_of, reviews_of
 from contests.problems.review import mark_checked, may_be_correct
 from judging import queue
+from judging.alerts.kinds import FixPage
+from judging.capacity.place_in_queue import obstacles_of
+from judging.capacity.why_waiting import HOLDS
 from judging.errors import JobStateWrong
-from judging.health.alerts import Mend
-from judging.health.place_in_queue import obstacles_of
-from judging.health.why_waiting import HOLDS
 from judging.models import Hold, Job
 from judging.models.facts import lacks_tests
 from judging.queue.batches import each_safely
@@ -163,7 +163,7 @@ def troubles(contest: Activity | None, _now: datetime) -> Iterator[Trouble]:
                 matter=f"doubt {review.task.id}",
                 bold=f"Problem {review.task.slug} is doubtful, and its submissions wait.",
                 rest=f"{in_brief(review)} Correct the problem, or say that it is right.",
-                mend=Mend.CONTEST,
+                fix_page=FixPage.CONTEST,
                 address=reverse_lazy("admin:contests_assignment_answer_doubts", args=[review.task.id]),
                 where=review.task.round.activity,
                 red=True,

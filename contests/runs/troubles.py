@@ -13,7 +13,7 @@ from contests.models import Activity, Assignment
 from contests.runs.limits import LIMITS
 from contests.runs.runnable import RUNNABLE_TYPES, lanes_without_runs
 from contests.runs.upkeep import NOT_TAKEN
-from judging.health.alerts import Mend
+from judging.alerts.kinds import FixPage
 from judging.models import Job
 from judging.rules.states import JobState
 from judging.rules.wording import reworded
@@ -41,7 +41,7 @@ def _without_runs(problems: QuerySet[Assignment]) -> Iterator[Trouble]:
     for contest in dict.fromkeys(contests[lane] for lane in lanes_without_runs(list(contests))):
         rest = "No runner that answers can take runs. Upgrade Assize on one, or switch runs off in the settings."
         address = reverse_lazy("admin:runners_runner_changelist")
-        yield Trouble("no runs", "Nobody can run a program.", rest, Mend.RUNNERS, address, contest)
+        yield Trouble("no runs", "Nobody can run a program.", rest, FixPage.RUNNERS, address, contest)
 
 
 def _of_runs(runs: QuerySet[Job], contest: Activity | None) -> Iterator[Trouble]:
@@ -53,7 +53,7 @@ def _of_runs(runs: QuerySet[Job], contest: Activity | None) -> Iterator[Trouble]
     def trouble(state: JobState, what: str, rest: str) -> Trouble:
         listed = {"runs": str(contest.id) if contest else "all", "state__exact": state.value}
         bold = f"{'At least ' if len(ended) == MOST else ''}{many(counts[state], 'run')} {what} in the last hour."
-        return Trouble(f"runs {state}", bold, rest, Mend.JOBS, reverse_lazy("admin:judging_job_changelist", query=listed))
+        return Trouble(f"runs {state}", bold, rest, FixPage.JOBS, reverse_lazy("admin:judging_job_changelist", query=listed))
 
     if counts[JobState.CANCELLED]:
         yield trouble(JobState.CANCELLED, "cancelled", "No runner was free in time. Start another runner.")

@@ -6,8 +6,8 @@ from datetime import timedelta
 from django.conf import settings
 
 from contests.tasks import status
-from judging.health.alerts import Alert, Kind, Mend, shortened, source
-from judging.health.survey import Survey
+from judging.alerts.kinds import Alert, FixPage, Kind, shortened, source
+from judging.capacity.survey import Survey
 from judging.text import many
 
 
@@ -15,8 +15,8 @@ def _still_no_worker(_subject: str, _survey: Survey) -> str:
     return "" if status.live_workers() else "There is still no worker running, but no task is waiting for one."
 
 
-WORKER = Kind("worker", Mend.SERVER, "the-server-is-in-trouble", _still_no_worker, hidden_by_maintenance=True, has_own_check=True)
-TASKS = Kind("tasks", Mend.SERVER, "the-server-is-in-trouble", has_own_check=True)
+WORKER = Kind("worker", FixPage.SERVER, "the-server-is-in-trouble", _still_no_worker, hidden_by_maintenance=True, has_own_check=True)
+TASKS = Kind("tasks", FixPage.SERVER, "the-server-is-in-trouble", has_own_check=True)
 NO_WORKER = Alert(
     WORKER,
     "No worker is running: imports, statements, large exports and mail wait.",

@@ -10,8 +10,8 @@ from django.urls import reverse_lazy
 
 from config.shared.database import Clock
 from contests.models import MessageState, Participant, Webhook, WebhookMessage
-from judging.health.alerts import Alert, Kind, Link, source
-from judging.health.survey import Survey
+from judging.alerts.kinds import Alert, Kind, Link, source
+from judging.capacity.survey import Survey
 from judging.models import Maintenance
 from judging.text import many
 

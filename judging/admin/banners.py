@@ -5,8 +5,8 @@ from collections import defaultdict
 from collections.abc import Sequence
 
 from judging.admin.pool_rows import PoolRow
-from judging.health.alerts import Alert
-from judging.health.runner_alerts import PAUSED, PENDING, SILENT
+from judging.alerts.checks.runners import PAUSED, PENDING, SILENT
+from judging.alerts.kinds import Alert
 from runners.models import RunnerState
 
 

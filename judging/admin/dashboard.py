@@ -22,13 +22,13 @@ from judging.admin import reaper
 from judging.admin.banners import folded
 from judging.admin.charts import SECONDS, chart
 from judging.admin.pool_rows import MOST_ROWS, pool_rows, with_offers, with_tiles
-from judging.health import incidents, receivers
-from judging.health.alerts import Alert, Mend, first_of_each_kind
-from judging.health.current_alerts import current_alerts
-from judging.health.history import ALL_POOLS, History, histories
-from judging.health.recent import Recent
-from judging.health.survey import Survey
-from judging.health.why_waiting import WAITS_FOR, WaitsFor
+from judging.alerts import incidents, receivers
+from judging.alerts.current import current_alerts
+from judging.alerts.kinds import Alert, FixPage, first_of_each_kind
+from judging.alerts.recent import Recent
+from judging.capacity.history import ALL_POOLS, History, histories
+from judging.capacity.survey import Survey
+from judging.capacity.why_waiting import WAITS_FOR, WaitsFor
 from judging.models import Installation, Problem
 from judging.text import many
 from judging.transactions import one_read, require_database
@@ -164,22 +164,22 @@ def _leading_to_problems(alert: Alert) -> Alert:
     if alert.obstacle is None or WAITS_FOR.get(alert.obstacle) is not WaitsFor.PROBLEM:
         return alert
     address = contests().problems_page([lane for lane in alert.concerns if isinstance(lane, UUID)])
-    return replace(alert, page=Mend.CONTEST, address=address) if address else alert
+    return replace(alert, page=FixPage.CONTEST, address=address) if address else alert
 
 
 def address_of(alert: Alert) -> str:
     """Return the page that mends it, or else its section of the manual."""
     if alert.address:
         return str(alert.address)
-    if alert.mend is Mend.HEALTH:
+    if alert.fix_page is FixPage.HEALTH:
         return reverse("health") + "#receivers"
-    if not alert.mend.route:
+    if not alert.fix_page.route:
         return reverse("manual") + alert.kind.manual_section
-    if alert.mend is Mend.PROBLEMS and not admin.site.is_registered(Problem):
-        return reverse(Mend.JOBS.route)
+    if alert.fix_page is FixPage.PROBLEMS and not admin.site.is_registered(Problem):
+        return reverse(FixPage.JOBS.route)
     if alert.row:
-        return reverse(alert.mend.route.replace("_changelist", "_change"), args=[alert.row])
-    return reverse(alert.mend.route) + (f"?{alert.filter}" if alert.filter else "")
+        return reverse(alert.fix_page.route.replace("_changelist", "_change"), args=[alert.row])
+    return reverse(alert.fix_page.route) + (f"?{alert.filter}" if alert.filter else "")
 
 
 def _past(period: timedelta) -> dict[str, Any]:

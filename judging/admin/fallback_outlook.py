@@ -4,11 +4,11 @@ from collections.abc import Collection, Sequence
 from typing import NamedTuple
 from uuid import UUID
 
-from judging.health.coverage import ExpectedWork
-from judging.health.needs import Need, Needs, demands_of
-from judging.health.queries import RunnerGroup
-from judging.health.runner_states import present, ready_helpers, working
-from judging.health.spare_runners import lacked_languages
+from judging.capacity.coverage import ExpectedWork
+from judging.capacity.needs import Need, Needs, demands_of
+from judging.capacity.queries import RunnerGroup
+from judging.capacity.runner_states import present, ready_helpers, working
+from judging.capacity.spare_runners import lacked_languages
 from judging.models import Lane
 from judging.text import listed, many
 

@@ -11,7 +11,7 @@ from django.http import HttpRequest
 from config.shared.admin.filters import SeenSelectFilter
 from config.shared.admin.search import FEW
 from judging.admin.actors import is_uuid, with_members
-from judging.health.backlogs import BEARABLE, LONG_WAIT
+from judging.capacity.backlogs import BEARABLE, LONG_WAIT
 from judging.models import Delivery
 from judging.text import roughly
 

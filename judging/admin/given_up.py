@@ -15,7 +15,8 @@ from config.shared.admin.forms import ActionForm, NoteForm
 from config.shared.admin.options import BaseAdmin
 from config.shared.signing import actor
 from judging import rejudging
-from judging.health import missing_files, queries
+from judging.alerts.checks import missing_files
+from judging.capacity import queries
 from judging.models import Job
 from judging.queue.missing_files import give_up_missing
 from judging.rules.states import Priority

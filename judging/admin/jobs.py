@@ -27,11 +27,11 @@ from judging.admin.priorities import PriorityActionsMixin, is_open
 from judging.admin.run_output import shown_output
 from judging.admin.timeline import history_of
 from judging.api.permissions import READ_REPORT
-from judging.health import waits
-from judging.health.job_times import judged_at
-from judging.health.stalled_jobs import stalls
-from judging.health.survey import Survey
-from judging.health.why_waiting import URGENT
+from judging.capacity import waits
+from judging.capacity.job_times import judged_at
+from judging.capacity.stalls import stalls
+from judging.capacity.survey import Survey
+from judging.capacity.why_waiting import URGENT
 from judging.markup import pieces
 from judging.markup.json_preview import document
 from judging.models import Delivery, Job

@@ -20,9 +20,9 @@ from config.shared.admin.search import SearchByIdMixin
 from config.shared.database import Clock
 from config.shared.hooks import Hook
 from judging import queue
-from judging.health import queries, waits
-from judging.health.queries import need_of
-from judging.health.why_waiting import strength
+from judging.capacity import queries, waits
+from judging.capacity.queries import need_of
+from judging.capacity.why_waiting import strength
 from judging.markup.json_preview import document
 from judging.models import Job, Lane, Thread
 from judging.rules.states import JobState

@@ -17,9 +17,10 @@ from config.shared.admin.options import ReadOnlyAdmin
 from config.shared.database import Clock
 from config.shared.registry import Every
 from judging import queue
+from judging.alerts import receivers
+from judging.alerts.checks.old_runners import old_runners_warning
+from judging.capacity import queries
 from judging.errors import Refusal
-from judging.health import queries, receivers
-from judging.health.old_runners import old_runners_warning
 from judging.models import Installation, Job, Maintenance
 from judging.queue.periodic import run_periodic, swept_by
 from judging.rules.states import JobState

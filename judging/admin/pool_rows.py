@@ -7,15 +7,15 @@ from typing import Any
 from uuid import UUID
 
 from judging.admin.pool_status import PoolStatus, pool_status
-from judging.health.alerts import Alert, Level
-from judging.health.coverage import COMING_CONTESTS, ExpectedWork
-from judging.health.needs import present_needs
-from judging.health.pools import PoolState, pool_states
-from judging.health.runner_states import add_jobs, by_name, state_of, status_of
-from judging.health.stalled_jobs import mark_stalled
-from judging.health.survey import Survey
-from judging.health.waits import Heap
-from judging.health.work_alerts import MOST_OFFERS
+from judging.alerts.checks.work import MOST_OFFERS
+from judging.alerts.kinds import Alert, Level
+from judging.capacity.coverage import COMING_CONTESTS, ExpectedWork
+from judging.capacity.needs import present_needs
+from judging.capacity.pools import PoolState, pool_states
+from judging.capacity.runner_states import add_jobs, by_name, state_of, status_of
+from judging.capacity.stalls import mark_stalled
+from judging.capacity.survey import Survey
+from judging.capacity.waits import Heap
 from judging.text import listed
 from runners.models import BY_NAME, Pool, Runner, RunnerState
 

@@ -5,12 +5,12 @@ from dataclasses import dataclass, replace
 from typing import Any
 from uuid import UUID
 
-from judging.health.alerts import Alert, Level
-from judging.health.backlogs import FALLBACK_AFTER
-from judging.health.needs import Need
-from judging.health.pool_alerts import BEHIND, DELAYS, is_short, own_runners, shortage, wait_in
-from judging.health.pools import PoolState, pool_states
-from judging.health.survey import Survey
+from judging.alerts.checks.pools import BEHIND, DELAYS, is_short, own_runners, shortage, wait_in
+from judging.alerts.kinds import Alert, Level
+from judging.capacity.backlogs import FALLBACK_AFTER
+from judging.capacity.needs import Need
+from judging.capacity.pools import PoolState, pool_states
+from judging.capacity.survey import Survey
 from judging.text import many, roughly
 
 LABELS = {Level.SHORT: "short of runners", Level.BEHIND: "behind", Level.STOPPED: "stopped"}

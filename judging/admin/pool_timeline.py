@@ -9,10 +9,10 @@ from django.contrib.admin.options import get_content_type_for_model
 from django.db.models import Max, Q, QuerySet
 
 from judging.admin.dashboard import address_of
-from judging.health.alert_periods import AWAY, without_numbers
-from judging.health.alerts import Alert, kind_of
-from judging.health.current_alerts import kind_for
-from judging.health.pool_alerts import BEHIND
+from judging.alerts.checks.pools import BEHIND
+from judging.alerts.current import kind_for
+from judging.alerts.kinds import Alert, kind_of
+from judging.alerts.periods import AWAY, without_numbers
 from judging.models import AlertPeriod
 from judging.queue.pool_history import RETAGGED, RunnersChange, change_in
 from judging.text import listed, many
@@ -109,7 +109,7 @@ def period_event(alike: list[AlertPeriod], start: datetime, end: datetime) -> Ev
         words += f" And {others} more of this kind."
     row = first.row if all(period.row == first.row for period in alike) else ""
     alert = Alert(kind_for(first.key), words, "", row=row)
-    return Event(first.began_at, last_at, words, f"Open {alert.mend.page}", address_of(alert), longest.cause, "bad")
+    return Event(first.began_at, last_at, words, f"Open {alert.fix_page.page}", address_of(alert), longest.cause, "bad")
 
 
 def operators_events(pools: Collection[str], start: datetime, end: datetime) -> list[Event]:

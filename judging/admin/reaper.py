@@ -12,7 +12,7 @@ from django.template.response import TemplateResponse
 
 from config.shared.database import database_now, is_recent
 from config.shared.registry import Every
-from judging.health.alerts import SWEEP_LATE
+from judging.alerts.kinds import SWEEP_LATE
 from judging.models import Delivery, Installation, Job
 from judging.queue.periodic import steps_of
 from judging.queue.step_runs import failing_steps, stored_steps

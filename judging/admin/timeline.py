@@ -10,9 +10,9 @@ from django.db.models import Exists, OuterRef, Prefetch
 
 from config.shared.admin.html import span
 from judging.admin.actors import Actor, actors
-from judging.health.diagnosis import Failure, diagnose
 from judging.ledger.history import Line, Told, tell
 from judging.models import Attachment, Delivery, Job, LedgerRecord
+from judging.rules.diagnosis import Failure, diagnose
 from judging.rules.states import RecordType
 
 MOST_RECORDS = 500

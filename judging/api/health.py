@@ -8,10 +8,10 @@ from rest_framework.response import Response
 from config.db_backend import availability
 from config.db_backend.call import limited
 from judging import files
+from judging.alerts.current import RECENT_ALERTS
 from judging.api.base import ApiViewSet
 from judging.api.serializers import HealthSerializer, ReadySerializer
 from judging.errors import JudgingStopped, StorageUnavailable
-from judging.health.current_alerts import RECENT_ALERTS
 from judging.models import Installation, Maintenance
 
 DATABASE_SECONDS, STORAGE_SECONDS = 0.5, 0.4

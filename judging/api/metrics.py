@@ -11,8 +11,8 @@ from prometheus_client import CONTENT_TYPE_PLAIN_0_0_4, generate_latest
 from prometheus_client.registry import Collector
 
 from config.db_backend.call import limited
+from judging.alerts.metrics import InstallationCollector
 from judging.api.errors import problem, refusal_of
-from judging.health.metrics import InstallationCollector
 
 TEXT = "text/plain; charset=utf-8"
 

@@ -16,15 +16,15 @@ from rest_framework.response import Response
 from config.shared.contests import contests
 from config.shared.limit import is_for_single_contests
 from judging import queue
+from judging.alerts.current import current_alerts
 from judging.api.base import PeopleViewSet, actor, note_commit
 from judging.api.documents import AttemptDocument, Document
 from judging.api.fields import Instant, Opaque
 from judging.api.permissions import READ_REPORT, IsOperator, IsOperatorOfSite
 from judging.api.strict import ActSerializer, FinalActSerializer, Paged
+from judging.capacity import waits
 from judging.errors import NotAllowed, StorageUnavailable
 from judging.files import run_outputs
-from judging.health import waits
-from judging.health.current_alerts import current_alerts
 from judging.models import Delivery, Job
 from judging.models.counting import on_hold
 from judging.models.submissions import is_private

@@ -51,7 +51,7 @@ def give_way(
 
 
 def _note_pause(held: Job, *, passing: ClaimedJob) -> None:
-    """Count the pause as progress. Its moment tells judging/health/stalled_jobs.py which of the runner's leases this one waits for."""
+    """Count the pause as progress. Its moment tells `quiet_leases` which other lease this one waits for."""
     with one_read():
         Delivery.objects.filter(job=held.id, fence=held.fence, ended_at=None).update(tested_at=passing.row.claimed_at)
 

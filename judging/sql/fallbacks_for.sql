@@ -1,7 +1,7 @@
 -- The fallbacks of a lane's pools, and what keeps each from the jobs with these needs (needs.sql), or from just p_job.
 --
 -- `hindrance` is empty if it takes them. Otherwise it is an answer of kept_from_fallback.sql, or says how near its best runner comes.
--- judging/health/fallbacks.py has the words. p_silent and p_connected are those of answers.sql.
+-- judging/capacity/fallbacks.py has the words. p_silent and p_connected are those of answers.sql.
 CREATE OR REPLACE FUNCTION judge_fallbacks_for(p_lane uuid, p_needs text, p_silent interval, p_connected interval, p_job uuid DEFAULT NULL)
 RETURNS TABLE (pool text, hindrance text) LANGUAGE plpgsql STABLE AS $$
 DECLARE

@@ -1,6 +1,6 @@
 -- Why no runner can claim the jobs of a lane that have these needs (needs.sql). The answer is empty if one can.
 --
--- Every page, place in line and metric asks this. The words are those of `Obstacle` in judging/health/why_waiting.py. What must
+-- Every page, place in line and metric asks this. The words are those of `Obstacle` in judging/capacity/why_waiting.py. What must
 -- be mended first is in front, and at most one is about runners. p_silent and p_connected are those of answers.sql.
 -- A query about much work finds the kinds without an answering runner once, and passes them as p_away. That only saves time.
 CREATE OR REPLACE FUNCTION judge_obstacles(p_lane uuid, p_needs text, p_silent interval, p_connected interval, p_away uuid[] DEFAULT '{}')

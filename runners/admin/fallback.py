@@ -12,10 +12,10 @@ from config.shared.admin.confirmation import ConfirmWarningsMixin
 from config.shared.admin.forms import NoteForm
 from config.shared.contests import contests
 from judging.admin.fallback_outlook import Outlook, fallback_outlook
-from judging.health.coverage import expected_work
-from judging.health.needs import Needs
-from judging.health.runner_alerts import unequal_to_fallback
-from judging.health.survey import Survey
+from judging.capacity.coverage import expected_work
+from judging.capacity.machines import unequal_to_fallback
+from judging.capacity.needs import Needs
+from judging.capacity.survey import Survey
 from judging.queue.fallbacks import fallback_names, name_fallback
 from runners.admin.pool_choice import MOST_POOLS, only_the_first, pool_choices
 from runners.admin.stranding import RunnersLockMixin

@@ -16,10 +16,10 @@ from config.shared.admin.confirmation import ConfirmPasswordMixin, ConfirmSummar
 from config.shared.admin.forms import NoteForm, ReasonForm
 from config.shared.confirmation import digest_of
 from config.shared.signing import actor
+from judging.capacity import waits
+from judging.capacity.queries import silent_namesakes
 from judging.errors import FleetDecides, Refusal
 from judging.files.images import IMAGE_TYPE
-from judging.health import waits
-from judging.health.queries import silent_namesakes
 from judging.markup import pieces
 from judging.models import Job
 from judging.queue.runners import FLEET_IS_PAUSED, end_keys, pause_runners, retag_runners, take_back_revoked

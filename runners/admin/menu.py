@@ -3,7 +3,7 @@
 from django.http import HttpRequest
 
 from config.shared.admin.side_bar import MENU, Group, Mark, MenuEntry
-from judging.health.queries import pending_runners, silent_machines
+from judging.capacity.queries import pending_runners, silent_machines
 from runners.models import Pool, Runner
 
 

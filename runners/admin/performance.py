@@ -9,10 +9,10 @@ from django.db import connection
 from django.db.models import Min
 
 from config.shared.database import Clock
-from judging.health.runner_alerts import UNEQUAL_SPEED
-from judging.health.runner_states import add_jobs, state_of
-from judging.health.stalled_jobs import mark_stalled, stalls
-from judging.health.survey import Survey
+from judging.capacity.machines import UNEQUAL_SPEED
+from judging.capacity.runner_states import add_jobs, state_of
+from judging.capacity.stalls import mark_stalled, stalls
+from judging.capacity.survey import Survey
 from runners.models import Runner, RunnerState
 
 RECENT = 200

@@ -10,8 +10,8 @@ from django.db.models import QuerySet
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminTextInputWidget
 
 from config.shared.admin.confirmation import ConfirmWarningsMixin
+from judging.capacity.runner_states import state_of
 from judging.errors import Refusal
-from judging.health.runner_states import state_of
 from runners.admin.stranding import StrandingMixin
 from runners.models import BY_NAME, Pool, Runner
 from runners.pool_names import new_pool_warnings

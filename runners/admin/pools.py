@@ -21,15 +21,15 @@ from config.shared.database import database_now
 from judging.admin.pool_rows import PoolRow, pool_rows, with_offers
 from judging.admin.pool_status import PoolStatus
 from judging.admin.pool_timeline import pool_timeline
+from judging.alerts.checks.runners import unequal_pools
+from judging.alerts.checks.work import of_work
+from judging.alerts.kinds import Level
+from judging.capacity import queries, waits
+from judging.capacity.pools import PoolState
+from judging.capacity.spare_runners import MOST_PROPOSED
+from judging.capacity.survey import Survey
+from judging.capacity.why_waiting import URGENT
 from judging.errors import Refusal
-from judging.health import queries, waits
-from judging.health.alerts import Level
-from judging.health.pools import PoolState
-from judging.health.runner_alerts import unequal_pools
-from judging.health.spare_runners import MOST_PROPOSED
-from judging.health.survey import Survey
-from judging.health.why_waiting import URGENT
-from judging.health.work_alerts import of_work
 from judging.models import Job
 from judging.queue.runner_locks import runners_lock
 from judging.queue.runners import resume_runners

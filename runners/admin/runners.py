@@ -19,12 +19,12 @@ from config.shared.database import Clock
 from config.shared.signing import actor
 from judging import queue
 from judging.admin.actors import actors
+from judging.capacity import fleets
+from judging.capacity.pools import PoolState
+from judging.capacity.queries import answers, runner_groups, with_contact
+from judging.capacity.runner_states import present
 from judging.errors import Refusal
 from judging.files.file_responses import saved
-from judging.health import fleets
-from judging.health.pools import PoolState
-from judging.health.queries import answers, runner_groups, with_contact
-from judging.health.runner_states import present
 from judging.markup.json_preview import document
 from judging.models import Delivery, Job, RunnerAttachment
 from judging.queue.blame import blamed_runners, recent_leases

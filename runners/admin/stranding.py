@@ -6,10 +6,10 @@ from datetime import timedelta
 
 from config.shared.admin.confirmation import ConfirmWarningsMixin
 from config.shared.admin.forms import ActionForm
+from judging.capacity.coverage import SOON
+from judging.capacity.needs import left_short_by
+from judging.capacity.stranding import stranded_by
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
-from judging.health.coverage import SOON
-from judging.health.needs import left_short_by
-from judging.health.stranding import stranded_by
 from judging.queue.runner_locks import runners_lock
 
 LOOK_AHEAD = timedelta(weeks=1)

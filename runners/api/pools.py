@@ -19,12 +19,12 @@ from judging.api.documents import Document
 from judging.api.fields import Instant
 from judging.api.permissions import IsOperatorOfSite
 from judging.api.strict import ConfirmMember, Paged, StrictSerializer
+from judging.capacity.machines import unequal_to_fallback
+from judging.capacity.needs import present_needs
+from judging.capacity.pools import pool_states
+from judging.capacity.stranding import stranded_by
+from judging.capacity.survey import Survey
 from judging.errors import MalformedRequest, NotAllowed, NotFound
-from judging.health.needs import present_needs
-from judging.health.pools import pool_states
-from judging.health.runner_alerts import unequal_to_fallback
-from judging.health.stranding import stranded_by
-from judging.health.survey import Survey
 from judging.queue.fallbacks import name_fallback
 from judging.queue.runner_locks import runners_lock
 from judging.queue.runners import retag_runners

@@ -18,9 +18,9 @@ from judging.api.base import PeopleViewSet, actor, note_commit
 from judging.api.documents import TagsSerializer
 from judging.api.permissions import IsOperatorOfSite
 from judging.api.strict import ActSerializer, FinalActSerializer, Paged
+from judging.capacity.queries import with_contact
+from judging.capacity.stranding import stranded_by
 from judging.errors import Refusal
-from judging.health.queries import with_contact
-from judging.health.stranding import stranded_by
 from judging.queue.runner_locks import runners_lock
 from judging.queue.runners import end_keys, take_back_revoked
 from runners import registration

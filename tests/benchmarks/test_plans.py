@@ -7,7 +7,7 @@ import pytest
 from django.db import connection, transaction
 
 from judging import queue
-from judging.health.queries import with_contact
+from judging.capacity.queries import with_contact
 from judging.queue.claim import CLAIM
 from runners.models import Runner
 from tests.benchmarks.filler import fill

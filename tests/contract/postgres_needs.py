@@ -12,10 +12,10 @@ from contests.models.problems import GeneratorRun, GeneratorState
 from contests.runs.runnable import Runnable
 from contests.runs.start import start_run
 from judging import queue
+from judging.capacity import waits
+from judging.capacity.place_in_queue import waiting
+from judging.capacity.why_waiting import Obstacle
 from judging.files.problem_versions import add_version
-from judging.health import waits
-from judging.health.place_in_queue import waiting
-from judging.health.why_waiting import Obstacle
 from judging.models import Job as JobRow
 from judging.models import Lane, ProblemVersion, StoredFile
 from judging.rejudging.start import Wanted, begin

@@ -11,8 +11,7 @@ ROWS = 14
 def test_every_race_has_its_tests():
     section = (PROJECT / "docs/develop/queue-contract.md").read_text().partition("## Races\n")[2].partition("\n## ")[0]
     rows = [line for line in section.splitlines() if line.startswith("| ")][1:]
-    there = {name for file in (PROJECT / "tests").rglob("test_*.py") for name in re.findall(r"def (test_\w+)", file.read_text())}
-    there |= {name for file in (PROJECT / "queue_contract/cases").glob("*.py") for name in re.findall(r"def (test_\w+)", file.read_text())}
+    there = {name for file in (PROJECT / "tests").rglob("*.py") for name in re.findall(r"def (test_\w+)", file.read_text())}
 
     named = [re.findall(r"`(test_\w+)`", row) for row in rows]
 

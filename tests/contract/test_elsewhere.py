@@ -1,4 +1,7 @@
-"""The contract used as its page says: from another project, which has a package `tests` of its own."""
+"""The contract used as its page says: from another project, which has a package `tests` of its own.
+
+The product is not on the path there, so the contract cannot depend on it.
+"""
 
 import os
 import subprocess
@@ -11,6 +14,7 @@ import pytest
 from queue_contract.cases import QueueContract
 from queue_contract.model import Model
 from tests.words import GREETING
+import queue_contract.channel, queue_contract.needs
 
 class TestTheirStore(QueueContract):
     @pytest.fixture
@@ -26,7 +30,7 @@ def test_another_project_runs_it_from_its_own_tests(tmp_path):
     (folder / "__init__.py").touch()
     (folder / "words.py").write_text('GREETING = "from their own tests"\n')
     (folder / "test_theirs.py").write_text(THEIRS)
-    environment = {"PATH": os.environ["PATH"], "PYTHONPATH": str(PROJECT)}
+    environment = {"PATH": os.environ["PATH"], "PYTHONPATH": str(PROJECT / "tests/contract")}
     command = [sys.executable, "-m", "pytest", "tests", "-q", "-p", "no:cacheprovider", "-k", "retry"]
 
     done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)

@@ -8,11 +8,11 @@ from typing import Any
 import pytest
 
 from queue_contract.cases import ChannelContract, NeedsContract, QueueContract
-from queue_contract.cases.claiming import Ordering
-from queue_contract.cases.operating import Rejudging
-from queue_contract.cases.racing import Racing
-from queue_contract.cases.returning import Returning
-from queue_contract.cases.submitting import Submitting
+from queue_contract.cases.claims import Ordering
+from queue_contract.cases.operator_actions import Rejudging
+from queue_contract.cases.races import Racing
+from queue_contract.cases.returned_jobs import Returning
+from queue_contract.cases.submissions import Submitting
 from queue_contract.model import Model, ModelWithNeeds
 
 

@@ -24,7 +24,7 @@ EXCEPTIONS = (
     "tests/system/overlaps/",
     "tests/system/kill/test_killed_sessions.py",
     # It opens each page twice, to compare their costs.
-    "tests/judging/health/test_kinds.py::test_a_thousand_runners",
+    "tests/judging/alerts/test_kinds.py::test_a_thousand_runners",
     # Each case makes one change twice: unconfirmed, and confirmed.
     "tests/contests/changes/test_same_question.py",
     # Each imports a problem, and guards its verdicts.

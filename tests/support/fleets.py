@@ -11,7 +11,7 @@ from prometheus_client import generate_latest
 
 from contests.demo.packages import package
 from judging import queue
-from judging.health.metrics import InstallationCollector
+from judging.alerts.metrics import InstallationCollector
 from runners import authentication, keys
 from runners.agent import PRODUCT, VERSION
 from runners.agent.packages.features import FEATURES

@@ -4,7 +4,7 @@ from django.conf import settings
 
 from config.shared.database import database_now
 from judging import queue
-from judging.health.current_alerts import current_alerts
+from judging.alerts.current import current_alerts
 from judging.models import present_version
 from runners.agent import PRODUCT, VERSION
 from runners.agent.packages.features import FEATURES

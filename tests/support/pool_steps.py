@@ -5,7 +5,7 @@ from datetime import timedelta
 
 from contests.models import Activity
 from judging import queue
-from judging.health.current_alerts import current_alerts
+from judging.alerts.current import current_alerts
 from runners.models import Loan, Runner
 from tests.support.queue import claimed, report
 

@@ -30,10 +30,10 @@ from contests.registry import MATTERS
 from contests.scoreboard.board import Balloon, Board, assignments_of
 from contests.site.wording import worded
 from contests.submissions.rejudgings import held_rejudgings
+from judging.alerts.current import RECENT_ALERTS
+from judging.alerts.kinds import Alert
 from judging.errors import StorageUnavailable
 from judging.files.blobs import storage
-from judging.health.alerts import Alert
-from judging.health.current_alerts import RECENT_ALERTS
 from judging.models import Job, ProblemVersion, RejudgingItem, RejudgingState, Result, present_versions
 from judging.rules.states import OPEN, JobState
 from judging.text import many

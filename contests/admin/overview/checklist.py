@@ -27,8 +27,8 @@ from contests.site.languages import missing
 from contests.site.viewer import Viewer
 from contests.site.wording import worded
 from contests.submissions.rejudgings import held_rejudgings
-from judging.health import queries
-from judging.health.coverage import readiness_of
+from judging.capacity import queries
+from judging.capacity.coverage import readiness_of
 from judging.text import many
 from runners.models import IS_FLEET, Runner, RunnerState, pools_of
 

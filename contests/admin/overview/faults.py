@@ -14,13 +14,13 @@ from contests.matters import TROUBLE, Matter, alerts_of_contests, troubles_of
 from contests.models import Activity, Assignment
 from judging.admin.dashboard import address_of
 from judging.admin.pool_status import own_cause
-from judging.health.alerts import Alert, Mend, first_of_each_kind
-from judging.health.current_alerts import UNCHECKED
-from judging.health.pool_alerts import BEHIND, TOO_FEW
-from judging.health.queue_alerts import GIVEN_UP
-from judging.health.runner_alerts import PAUSED, SILENT
-from judging.health.spare_runners import RETAG
-from judging.health.work_alerts import RESUME
+from judging.alerts.checks.pools import BEHIND, TOO_FEW
+from judging.alerts.checks.queue import GIVEN_UP
+from judging.alerts.checks.runners import PAUSED, SILENT
+from judging.alerts.checks.work import RESUME
+from judging.alerts.current import UNCHECKED
+from judging.alerts.kinds import Alert, FixPage, first_of_each_kind
+from judging.capacity.spare_runners import RETAG
 from judging.models import Job
 from judging.rules.states import JobState
 from judging.rules.wording import reworded
@@ -60,7 +60,7 @@ def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime,
     if any(alert.key == UNCHECKED.key(alerts_of_contests.name) for alert in alerts):
         return
     for trouble in troubles_of(contest, now):
-        button = f"Open {trouble.mend.page}"
+        button = f"Open {trouble.fix_page.page}"
         yield Matter(trouble.matter, trouble.bold, trouble.rest, button, str(trouble.address), red=trouble.red)
 
 
@@ -83,7 +83,7 @@ def _matter(alert: Alert, contest: Activity, task: Assignment | None, now: datet
         alert.key[:100],
         alert.headline,
         _how_many_wait(alert.waiting) if is_about_work else "",
-        "Open the runner" if alert.mend is Mend.RUNNERS and alert.row else f"Open {alert.mend.page}",
+        "Open the runner" if alert.fix_page is FixPage.RUNNERS and alert.row else f"Open {alert.fix_page.page}",
         address_of(alert),
         alert.since,
         red=alert.red,
@@ -111,7 +111,7 @@ def _all_silent(alerts: Sequence[Alert]) -> Matter:
         f"{len(alerts)} runners do not answer:",
         f"{listed(runners.values_list('name', flat=True))}.",
         "Open runners",
-        reverse(Mend.RUNNERS.route),
+        reverse(FixPage.RUNNERS.route),
         min(filter(None, (alert.since for alert in alerts)), default=None),
         red=False,
         names_runners=True,

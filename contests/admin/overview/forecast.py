@@ -16,13 +16,13 @@ from contests.pools.expected import CAN_WAIT, work_of
 from contests.pools.forecast import RUSH_SECONDS, Forecast, overlapping
 from judging.admin.fallback_outlook import Outlook, fallback_outlook
 from judging.admin.pool_status import pool_status
-from judging.health.alerts import Alert
-from judging.health.coverage import SOON, ExpectedWork
-from judging.health.needs import Need, Needs
-from judging.health.pool_alerts import own_runners
-from judging.health.runner_states import working
-from judging.health.spare_runners import RETAG
-from judging.health.work_alerts import of_work
+from judging.alerts.checks.pools import own_runners
+from judging.alerts.checks.work import of_work
+from judging.alerts.kinds import Alert
+from judging.capacity.coverage import SOON, ExpectedWork
+from judging.capacity.needs import Need, Needs
+from judging.capacity.runner_states import working
+from judging.capacity.spare_runners import RETAG
 from judging.text import listed, many
 from runners.models import Pool
 

@@ -37,13 +37,13 @@ from contests.site.timeline import timeline_of
 from contests.site.viewer import Viewer
 from contests.standings.timetable import Timetable
 from contests.visibility import submissions_in
-from judging.health import queries
-from judging.health.alerts import Alert, kind_of
-from judging.health.current_alerts import RECENT_ALERTS
-from judging.health.runner_alerts import SILENT
-from judging.health.runner_states import state_of
-from judging.health.stalled_jobs import mark_stalled, stalls
-from judging.health.survey import Survey
+from judging.alerts.checks.runners import SILENT
+from judging.alerts.current import RECENT_ALERTS
+from judging.alerts.kinds import Alert, kind_of
+from judging.capacity import queries
+from judging.capacity.runner_states import state_of
+from judging.capacity.stalls import mark_stalled, stalls
+from judging.capacity.survey import Survey
 from judging.models import Job
 from judging.rules.states import JobState
 from runners.models import BY_NAME, Runner, RunnerState

@@ -37,7 +37,7 @@ from contests.problems.metric_bounds import validate_bounds
 from contests.problems.own_types import validate_limits, validate_own_members
 from contests.problems.time_factors import refuse_factors
 from contests.problems.trials import prove_later
-from judging.health import queries
+from judging.capacity import queries
 from judging.markup.json_preview import JsonField
 from judging.models import ProblemVersion, present_version
 from judging.transactions import one_transaction

@@ -23,9 +23,9 @@ from contests.admin.shared.page import limit_in, sight_of
 from contests.problems.limits import limits_of
 from judging import verification
 from judging.admin.actors import actors
+from judging.capacity import queries
+from judging.capacity.why_waiting import Need, strength
 from judging.errors import Refusal
-from judging.health import queries
-from judging.health.why_waiting import Need, strength
 from judging.json_documents import compact
 from judging.markup.json_preview import JsonField
 from judging.models import Lane, PromiseState, Verification, VerificationState

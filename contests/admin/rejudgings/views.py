@@ -35,8 +35,8 @@ from contests.standings.compute import Row, Scoring, Standings
 from contests.submissions.outdated_rejudgings import count_outdated
 from judging import rejudging
 from judging.admin.actors import actors
+from judging.capacity.waits import obstacles_of_rejudging
 from judging.errors import Refusal
-from judging.health.waits import obstacles_of_rejudging
 from judging.models import ItemState, Rejudging, RejudgingState, Result, Submission
 from judging.rejudging.compare import CHANGES_NOTHING, NOTHING, Change, Verdict
 from judging.text import many

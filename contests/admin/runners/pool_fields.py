@@ -17,8 +17,8 @@ from config.shared.admin.options import BaseAdmin
 from config.shared.limit import is_for_single_contests
 from contests.models import Activity, Reservation, Round
 from contests.pools import routing
-from judging.health import queries
-from judging.health.why_waiting import Squad, strength
+from judging.capacity import queries
+from judging.capacity.why_waiting import Squad, strength
 from judging.models import Lane
 from judging.queue.runner_locks import runners_lock
 from judging.text import many

@@ -14,8 +14,8 @@ from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminS
 from config.shared.admin.forms import NoteForm
 from contests.models import Activity, Reservation, ReservedRunner
 from contests.pools import reservation
-from judging.health.queries import with_contact
-from judging.health.runner_alerts import unequal_to_fallback
+from judging.capacity.machines import unequal_to_fallback
+from judging.capacity.queries import with_contact
 from judging.queue.fallbacks import fallback_names
 from judging.text import listed
 from runners.admin.pool_choice import only_the_first, pool_name, runner_choices

@@ -14,12 +14,12 @@ from django.utils.translation import override
 from config.shared.admin import html
 from config.shared.database import CLOCK_SLACK
 from contests.admin.submissions.verdicts import length
+from judging.capacity import queries
+from judging.capacity.fallbacks import fallback_words, help_with_jobs, is_helped
+from judging.capacity.place_in_queue import waiting
+from judging.capacity.waits import in_thread, takers_of, waits_of
+from judging.capacity.why_waiting import ABOUT_RUNNERS, STEPPED_OVER, WAITS_FOR, Obstacle, WaitsFor
 from judging.files.presence import is_known_away
-from judging.health import queries
-from judging.health.fallbacks import fallback_words, help_with_jobs, is_helped
-from judging.health.place_in_queue import waiting
-from judging.health.waits import in_thread, takers_of, waits_of
-from judging.health.why_waiting import ABOUT_RUNNERS, STEPPED_OVER, WAITS_FOR, Obstacle, WaitsFor
 from judging.models import Delivery, Job, Lane, Submission
 from judging.models.carried import was_carried_over
 from judging.queue.lock import is_of_fallback

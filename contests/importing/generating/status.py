@@ -9,8 +9,8 @@ from contests.models.problems import GeneratorRun, GeneratorState
 from contests.problems.generating import FAILED, Generating
 from contests.problems.statements import statement_of
 from contests.tasks import why_tasks_wait
-from judging.health import waits
-from judging.health.why_waiting import URGENT, Obstacle, Why
+from judging.capacity import waits
+from judging.capacity.why_waiting import URGENT, Obstacle, Why
 from judging.models import Job, ProblemVersion
 from judging.models.facts import lacks_tests
 from judging.queue.tests_done import at_test

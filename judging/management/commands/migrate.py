@@ -10,9 +10,9 @@ from django.db import connection, transaction
 from psycopg.errors import LockNotAvailable
 
 from config.db_backend.call import unlimited
-from judging.health.old_runners import old_runners_warning
-from judging.health.schema import is_from_newer_version
+from judging.alerts.checks.old_runners import old_runners_warning
 from judging.models import LedgerRecord, StoredFile
+from judging.schema import is_from_newer_version
 
 FIRST_MIGRATIONS = {"judging.0001_initial", "contests.0001_initial"}
 NEWER = "A newer version of Assize has migrated this database. Nothing was changed. Upgrade Assize on this machine."

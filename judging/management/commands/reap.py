@@ -10,8 +10,8 @@ from django.db import DatabaseError, InterfaceError
 
 from config.shared.database import Clock
 from config.shared.registry import Every
+from judging.alerts import lost_database
 from judging.errors import Refusal, StorageBusy
-from judging.health import lost_database
 from judging.models import Installation, ReaperStep
 from judging.queue.periodic import run_periodic, steps_of, swept_by, wait_for_slow_steps
 from judging.queue.step_runs import stored_steps

@@ -13,7 +13,7 @@ from django.db import connection
 from gunicorn.app.wsgiapp import WSGIApplication  # type: ignore[import-untyped]
 
 from judging.files.blobs import local_path
-from judging.health.schema import why_migrate
+from judging.schema import why_migrate
 
 
 class Command(BaseCommand):

@@ -18,13 +18,13 @@ from contests.models import Webhook
 from contests.webhooks.sending import send_due
 from contests.webhooks.upkeep import alerts_of_webhooks
 from judging import files, queue
+from judging.alerts import incidents
+from judging.alerts.checks.queue import REAPER
+from judging.alerts.kinds import Alert
+from judging.capacity.survey import Survey
 from judging.files import presence, run_outputs, uploads
 from judging.files.blobs import blob_name, local_path, start_of
 from judging.files.garbage import remove_unattached
-from judging.health import incidents
-from judging.health.alerts import Alert
-from judging.health.queue_alerts import REAPER
-from judging.health.survey import Survey
 from judging.models import Job, StoredFile, Submission
 from runners.models import Runner
 from tests import factories

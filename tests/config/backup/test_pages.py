@@ -20,8 +20,8 @@ from config.standalone.restoring import restore_handed_over
 from contests.colleagues.invitations import invite
 from contests.contest_api.keys import create_key
 from judging import queue
+from judging.capacity.survey import Survey
 from judging.files.blobs import blob_name
-from judging.health.survey import Survey
 from judging.models import StoredFile
 from tests import factories
 from tests.support.operating import run

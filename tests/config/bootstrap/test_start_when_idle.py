@@ -11,8 +11,8 @@ from django.db import OperationalError, connection, transaction
 from config.shared.database import Clock
 from config.standalone import parts
 from config.standalone.needless_jobs import LATELY, is_needless
-from judging.health.server_alerts import SERVER_LATE, note_server
-from judging.health.watch import note_alerts
+from judging.alerts.checks.servers import SERVER_LATE, note_server
+from judging.alerts.watch import note_alerts
 from judging.ledger.audit import audit
 from judging.models import Installation
 from judging.queue import sweep

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from config.launch import PROJECT
-from judging.health.current_alerts import declared_kinds
+from judging.alerts.current import declared_kinds
 
 pytestmark = pytest.mark.quick
 

@@ -12,9 +12,9 @@ from django.test import Client
 
 from config.db_backend import availability
 from config.db_backend.base import DatabaseWrapper
+from judging.alerts.current import current_alerts
+from judging.alerts.watch import note_alerts, show_life, tell_receivers
 from judging.errors import StorageUnavailable
-from judging.health.current_alerts import current_alerts
-from judging.health.watch import note_alerts, show_life, tell_receivers
 from judging.models import Incident, LedgerRecord
 from tests import factories
 from tests.support.alert_receiver import receiving

@@ -12,10 +12,10 @@ from contests.situations.terms import UsedTries, read_tries
 from contests.submissions.outdated_rejudgings import count_outdated
 from contests.submissions.rejudge_outdated import note_other_code
 from judging import queue
+from judging.alerts.current import current_alerts
+from judging.capacity.machines import declared_judges
 from judging.channel.messages import document
 from judging.errors import SubmissionLimit
-from judging.health.current_alerts import current_alerts
-from judging.health.unequal_judges import declared_judges
 from judging.models import Lane, Problem, Rejudging, Result
 from judging.rules.run_output import Iteration
 from runners.models import Runner

@@ -9,7 +9,7 @@ from django.urls import reverse
 from config.shared.database import database_now
 from contests.models import Assignment
 from judging import queue, rejudging
-from judging.health.metrics import InstallationCollector
+from judging.alerts.metrics import InstallationCollector
 from judging.models import Job, Lane, present_version
 from judging.queue import Report
 from judging.rules.states import Priority

@@ -10,7 +10,7 @@ from django.urls import reverse
 from contests.models import Activity
 from judging import queue
 from judging.admin import dashboard
-from judging.health.recent import Recent
+from judging.alerts.recent import Recent
 from judging.models import Verification
 from tests.factories import ActivityFactory, RunnerFactory, StaffFactory, logged_in
 
@@ -43,9 +43,9 @@ def test_the_guide_offers_the_next_step(admin_client):
 
 
 def test_health_shows_an_approval_at_once_however_slow_the_site_is(admin_client, monkeypatch):
-    monkeypatch.setattr("judging.health.recent.CHEAP_SECONDS", 0)
-    monkeypatch.setattr("judging.health.recent.SHORTEST_SECONDS", 20)
-    monkeypatch.setattr("judging.health.recent.LONGEST_SECONDS", 20)
+    monkeypatch.setattr("judging.alerts.recent.CHEAP_SECONDS", 0)
+    monkeypatch.setattr("judging.alerts.recent.SHORTEST_SECONDS", 20)
+    monkeypatch.setattr("judging.alerts.recent.LONGEST_SECONDS", 20)
     monkeypatch.setattr(dashboard, "_LIVE", Recent(dashboard._live))
     runner = RunnerFactory()
     assert not admin_client.get("/admin/").context["has_runners"]

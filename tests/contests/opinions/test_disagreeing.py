@@ -15,7 +15,7 @@ from contests.submissions.erase import erase_participant
 from contests.submissions.rulings import disqualify
 from judging import queue, rejudging, verification
 from judging.admin.dashboard import address_of
-from judging.health.current_alerts import current_alerts
+from judging.alerts.current import current_alerts
 from judging.models import Job, Rejudging
 from judging.queue.exclude import exclude
 from judging.verification.start import Wanted

@@ -6,7 +6,7 @@ from contextlib import ExitStack
 import pytest
 
 from contests.models import Opinion, VerdictCheck
-from judging.health.current_alerts import current_alerts
+from judging.alerts.current import current_alerts
 from judging.models import Job
 from tests import factories
 from tests.support.channel import serving

@@ -10,8 +10,8 @@ from contests.tasks.library import app, result_of
 from contests.tasks.tables import rows
 from contests.tasks.worker import Worker
 from judging import files
-from judging.health.missing_files import of_missing_files
-from judging.health.survey import Survey
+from judging.alerts.checks.missing_files import of_missing_files
+from judging.capacity.survey import Survey
 from judging.models import Installation, Maintenance
 from tests.support.operating import store_in
 from tests.support.sample_tasks import fail, lines, note_priority, read_file

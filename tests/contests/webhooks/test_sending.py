@@ -15,9 +15,9 @@ from contests.webhooks import managing, posting
 from contests.webhooks import sender as senders
 from contests.webhooks.upkeep import alerts_of_webhooks, delete_old_messages
 from judging import queue
-from judging.health.current_alerts import current_alerts
-from judging.health.incidents import news_for
-from judging.health.survey import Survey
+from judging.alerts.current import current_alerts
+from judging.alerts.incidents import news_for
+from judging.capacity.survey import Survey
 from tests.factories import StaffFactory, logged_in
 from tests.support.levels import first_in_gate
 from tests.support.patience import until
@@ -262,4 +262,4 @@ def test_a_failing_webhook_is_resolved_only_when_its_messages_arrive(cup, receiv
         Webhook.objects.update(followed_at=F("followed_at") - timedelta(minutes=9))
 
     [ending] = news_for({f"webhook-failing {receiver.webhook.id}": "It keeps failing."}, {}).ended
-    assert ending.why_not_mended == why
+    assert ending.why_not_fixed == why

@@ -2,7 +2,7 @@
 
 import pytest
 
-from judging.health.diagnosis import Failure, diagnose
+from judging.rules.diagnosis import Failure, diagnose
 from judging.rules.failures import LEASE_RAN_OUT
 
 pytestmark = pytest.mark.quick

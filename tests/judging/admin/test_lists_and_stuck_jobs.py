@@ -13,8 +13,8 @@ from contests.tasks.supervisor import Supervisor
 from contests.tasks.tables import rows
 from contests.tasks.worker import Worker
 from judging import queue
-from judging.health.current_alerts import current_alerts
-from judging.health.watch import note_alerts
+from judging.alerts.current import current_alerts
+from judging.alerts.watch import note_alerts
 from judging.models import AlertPeriod, Incident, Job
 from runners.models import Runner
 from tests import factories

@@ -13,9 +13,9 @@ from django.urls import reverse
 from config.shared.database import database_now
 from contests.submissions.retention import prune_verifications
 from judging import queue
+from judging.capacity.history import histories
 from judging.errors import LeaseStale
 from judging.files import blob_name
-from judging.health.history import histories
 from judging.ledger.audit import Scope, audit
 from judging.models import AuditResult, AuditScope, Job, Lane, Problem, Submission, Verification, VerificationItem
 from judging.queue import Report

@@ -4,7 +4,7 @@ from uuid import uuid4
 
 import pytest
 
-from judging.health.why_waiting import Candidate, Need, Obstacle, Squad, Strength, Wait, sentence, strength
+from judging.capacity.why_waiting import Candidate, Need, Obstacle, Squad, Strength, Wait, sentence, strength
 
 pytestmark = pytest.mark.quick
 

@@ -10,11 +10,11 @@ from contests.models import Assignment
 from contests.submissions.sources import Source, store_sources
 from contests.submissions.submit import submit
 from judging import files
+from judging.alerts.current import current_alerts
+from judging.alerts.watch import check_storage
 from judging.errors import SubmissionLimit
 from judging.files import blob_name
 from judging.files.presence import this_server
-from judging.health.current_alerts import current_alerts
-from judging.health.watch import check_storage
 from judging.ledger.audit import audit
 from judging.ledger.replay.thread_rules import require_actor
 from judging.models import AuditResult, Delivery, Job, LedgerRecord

@@ -23,14 +23,14 @@ from contests.admin.submissions.waiting import why
 from contests.importing.problems import State, drop
 from contests.problems.statements import contents
 from judging import files, queue
+from judging.alerts.checks.servers import STORAGE, of_servers
+from judging.alerts.watch import check_storage as periodic_check
+from judging.alerts.watch import note_alerts
 from judging.api.errors import refusal_of
+from judging.capacity.survey import Survey
 from judging.errors import StorageUnavailable
 from judging.files import blob_name, presence, run_outputs
 from judging.files.presence import FOREIGN, MARKER, UNMARKED, UNREADABLE, why_away
-from judging.health.server_alerts import STORAGE, of_servers
-from judging.health.survey import Survey
-from judging.health.watch import check_storage as periodic_check
-from judging.health.watch import note_alerts
 from judging.models import Incident, Job, StorageMarker, StoredFile, present_version
 from judging.transactions import joint_transaction
 from tests import factories

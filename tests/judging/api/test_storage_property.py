@@ -9,10 +9,10 @@ import pytest
 from django.core.management import call_command
 
 from judging import files
+from judging.alerts.current import current_alerts
+from judging.alerts.watch import check_storage
 from judging.errors import StorageUnavailable
 from judging.files import blob_name, presence
-from judging.health.current_alerts import current_alerts
-from judging.health.watch import check_storage
 from judging.ledger.audit import audit
 from judging.models import AuditResult, Job, Result
 from tests import factories

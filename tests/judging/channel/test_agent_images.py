@@ -10,9 +10,9 @@ from contextlib import closing
 import pytest
 
 from judging import queue
+from judging.alerts.current import current_alerts
 from judging.channel.job_message import job_frame
 from judging.channel.messages import write
-from judging.health.current_alerts import current_alerts
 from judging.models import Problem, Result
 from runners.agent.client.claim import Claim
 from runners.agent.client.finished import Finished

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from judging import queue
-from judging.health.stranding import stranded_by
+from judging.capacity.stranding import stranded_by
 from judging.queue.loans import return_loans
 from judging.queue.runner_locks import runners_lock
 from judging.queue.runners import pause_runners, resume_runners, retag_runners

@@ -8,9 +8,9 @@ import pytest
 from django.test import Client
 
 from judging import queue, verification
+from judging.capacity import waits
+from judging.capacity.why_waiting import STEPPED_OVER
 from judging.files import facts
-from judging.health import waits
-from judging.health.why_waiting import STEPPED_OVER
 from judging.models import Job, Verification
 from judging.queue.claim import claim_on_channel
 from judging.queue.run_verifications import verify

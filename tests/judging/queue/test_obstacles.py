@@ -7,10 +7,10 @@ from django.db import connection
 
 from config.shared.database import database_now
 from judging import queue
-from judging.health import queries, waits
-from judging.health.coverage import ExpectedWork, covers_of
-from judging.health.place_in_queue import Waiting, waiting, waiting_of
-from judging.health.why_waiting import STEPPED_OVER, Obstacle
+from judging.capacity import queries, waits
+from judging.capacity.coverage import ExpectedWork, covers_of
+from judging.capacity.place_in_queue import Waiting, waiting, waiting_of
+from judging.capacity.why_waiting import STEPPED_OVER, Obstacle
 from judging.models import Job, Lane, Maintenance
 from judging.queue.carry_over import carry_over
 from judging.rules.failures import LEASE_RAN_OUT

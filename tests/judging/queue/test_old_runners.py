@@ -8,7 +8,7 @@ from django.urls import reverse
 
 from config.doctor.judging import check_judging
 from judging import queue
-from judging.health import waits
+from judging.capacity import waits
 from judging.models import Job, Maintenance
 from runners.agent import PRODUCT, VERSION
 from runners.agent.versions import numbers_of

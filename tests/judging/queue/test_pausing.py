@@ -9,7 +9,7 @@ import pytest
 from django.db import connections
 
 from judging import queue
-from judging.health.current_alerts import current_alerts
+from judging.alerts.current import current_alerts
 from judging.models import Job, Problem
 from judging.queue import ClaimedJob, Nothing, Report
 from judging.queue.claim import waits_for

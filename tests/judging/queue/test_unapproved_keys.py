@@ -9,10 +9,10 @@ from django.core.management import call_command
 
 from config.shared.database import Clock
 from contests.admin.submissions.waiting import cures_of
-from judging.health import waits
-from judging.health.current_alerts import current_alerts
-from judging.health.pools import pool_states
-from judging.health.survey import Survey
+from judging.alerts.current import current_alerts
+from judging.capacity import waits
+from judging.capacity.pools import pool_states
+from judging.capacity.survey import Survey
 from runners.models import Runner, RunnerState
 from tests import factories
 

@@ -17,10 +17,10 @@ from contests.admin.submissions.waiting import why
 from contests.api.packages import versions_for
 from contests.models import Assignment
 from judging import queue
+from judging.capacity import fleets, queries, waits
+from judging.capacity.fallbacks import help_with_jobs, is_helped
+from judging.capacity.why_waiting import strength
 from judging.errors import RunnerNotApproved
-from judging.health import fleets, queries, waits
-from judging.health.fallbacks import help_with_jobs, is_helped
-from judging.health.why_waiting import strength
 from judging.models import Job
 from judging.queue import ClaimedJob, Report
 from judging.queue.blame import recent_leases

@@ -8,8 +8,8 @@ from config.shared.database import database_now
 from contests.importing.contest_copy import copy_contest
 from contests.models import Activity
 from judging import queue
-from judging.health import waits
-from judging.health.current_alerts import current_alerts
+from judging.alerts.current import current_alerts
+from judging.capacity import waits
 from judging.models import Job, Lane
 from judging.queue.claim import waits_for
 from runners.models import Runner

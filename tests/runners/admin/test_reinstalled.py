@@ -6,7 +6,7 @@ import pytest
 
 from config.shared.database import database_now
 from contests.pools.routing import retag_activity
-from judging.health.current_alerts import current_alerts
+from judging.alerts.current import current_alerts
 from runners.models import Runner, RunnerState
 from tests import factories
 from tests.support.open_forms import OpenForm

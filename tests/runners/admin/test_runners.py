@@ -6,7 +6,7 @@ from django.db.models.functions import Now
 from django.urls import reverse
 
 from judging import queue
-from judging.health import queries
+from judging.capacity import queries
 from judging.models import Job
 from runners import authentication, channel_keys
 from runners.errors import RunnerNotApproved

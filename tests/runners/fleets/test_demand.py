@@ -9,9 +9,9 @@ from contests.models import Activity
 from contests.problems.offered import offered
 from contests.site.problem_set import problem_set_of
 from judging import queue
-from judging.health import waits
-from judging.health.current_alerts import current_alerts
-from judging.health.why_waiting import Obstacle
+from judging.alerts.current import current_alerts
+from judging.capacity import waits
+from judging.capacity.why_waiting import Obstacle
 from judging.models import Job, Maintenance
 from runners.models import Runner
 from tests import factories

@@ -6,7 +6,7 @@ import pytest
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
 from judging import queue
-from judging.health.fleets import MOST_REPLACED
+from judging.capacity.fleets import MOST_REPLACED
 from runners.models import Pool, Runner
 from tests import factories
 from tests.support import ledger

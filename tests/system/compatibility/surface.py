@@ -195,7 +195,7 @@ def offered(names):
 
 
 if __name__ == "__main__":
-    sys.path[0] = str(Path.cwd())
+    sys.path[:1] = [str(Path.cwd()), str(Path("tests/contract").resolve())]
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
     django.setup()
     lines = [f"{name}\t{' '.join(sorted(members))}" for name, members in offered(public_names()).items()]

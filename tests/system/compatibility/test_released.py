@@ -74,7 +74,7 @@ def test_the_modules_that_need_no_django_do_not_import_it():
 list(map(pkgutil.resolve_name, {names}))
 print("django" in sys.modules)"""
 
-    assert python("-c", code, DJANGO_SETTINGS_MODULE="").split() == ["False"]
+    assert python("-c", code, DJANGO_SETTINGS_MODULE="", PYTHONPATH="tests/contract").split() == ["False"]
 
 
 def test_every_name_that_the_manual_makes_public_exists(monkeypatch):

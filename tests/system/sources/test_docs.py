@@ -49,7 +49,7 @@ def test_every_page_is_reached_from_the_readme():
 
 
 def test_files_that_pages_and_comments_name_exist():
-    folders = "config|contests|docs|judging|queue_contract|runners|templates|tests"
+    folders = "config|contests|docs|judging|runners|templates|tests"
     named = re.compile(rf"(?<![\w/.])(?:{folders})/[\w./-]*\.(?:py|sql|md|html|toml|yaml)\b")
     texts = [*PAGES, *(path for folder in folders.split("|") for path in (ROOT / folder).rglob("*") if path.suffix in {".py", ".sql"})]
 
@@ -60,7 +60,7 @@ def test_files_that_pages_and_comments_name_exist():
 
 
 def test_tests_that_pages_name_exist():
-    tests = "\n".join(path.read_text() for folder in ("tests", "queue_contract") for path in (ROOT / folder).rglob("*.py"))
+    tests = "\n".join(path.read_text() for path in (ROOT / "tests").rglob("*.py"))
 
     assert {name for page in PAGES for name in re.findall(r"`(test_\w+)`", page.read_text()) if f"def {name}(" not in tests} == set()
 

@@ -9,8 +9,8 @@ from playwright.sync_api import expect
 from config.shared.admin.html import spoken
 from contests.models import Activity
 from judging import queue
-from judging.health.backlogs import backlogs
-from judging.health.watch import watch
+from judging.alerts.watch import watch
+from judging.capacity.backlogs import backlogs
 from judging.models import LedgerRecord
 from runners.models import Pool, Runner
 from tests import factories

@@ -11,7 +11,7 @@ from django.db.migrations.recorder import MigrationRecorder
 
 from config.doctor.database import check_migrations
 from judging import sql
-from judging.health.schema import why_migrate
+from judging.schema import why_migrate
 from runners.agent.versions import oldest_first
 from tests.support.releases import new_database, using
 from tests.support.template_database import template

@@ -9,10 +9,10 @@ from django.urls import reverse
 from contests.models import MessageState, Participant, Webhook
 from contests.submissions.erase import erase_participant
 from contests.webhooks import managing
-from judging.health.current_alerts import current_alerts
-from judging.health.incidents import GRACE
-from judging.health.receivers import Address, Reached
-from judging.health.watch import watch
+from judging.alerts.current import current_alerts
+from judging.alerts.incidents import GRACE
+from judging.alerts.receivers import Address, Reached
+from judging.alerts.watch import watch
 from judging.models import ApiToken, Incident, KeptAnswer
 from runners.models import Runner
 from tests.support import webhooks

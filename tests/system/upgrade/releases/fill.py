@@ -55,9 +55,9 @@ from contests.webhooks.managing import add_webhook
 from contests.webhooks.news import note_news
 from contests.webhooks.sending import send_due
 from judging import queue, rejudging
+from judging.alerts.receivers import Address, Reached
+from judging.alerts.watch import watch
 from judging.api.tokens import add_token
-from judging.health.receivers import Address, Reached
-from judging.health.watch import watch
 from judging.models import AlertPeriod, Incident, Job, Lane, Problem, ProblemVersion
 from judging.models.tokens import revoke_tokens
 from judging.queue.exclude import exclude

@@ -1,0 +1,1 @@
+"""Find what is wrong, store it, and tell the operators."""

@@ -1,0 +1,71 @@
+"""Keep, among the alerts' periods, when how many of a pool's runners were away."""
+
+from collections import Counter
+from collections.abc import Sequence
+from datetime import datetime
+
+from django.conf import settings
+
+from judging.alerts.checks.runners import SILENT
+from judging.alerts.checks.servers import is_without_server
+from judging.alerts.kinds import Alert, subject_of
+from judging.alerts.periods import AWAY, IS_ABSENCE, end_periods
+from judging.capacity.runner_states import present, status_of
+from judging.capacity.survey import Survey
+from judging.models import AlertPeriod, Installation
+from judging.text import many
+from judging.transactions import one_read, one_transaction
+from runners.models import Runner, RunnerState
+
+
+def note_absences(survey: Survey, alerts: Sequence[Alert]) -> None:
+    """End a pool's period and begin another whenever its numbers change."""
+    lasting = AlertPeriod.objects.filter(IS_ABSENCE, ended_at=None)
+    with one_read():
+        found = _absences(survey)
+        if found == dict(lasting.values_list("key", "headline")):
+            return
+    with one_transaction():
+        # Two watches take turns.
+        list(Installation.objects.select_for_update())
+        known = {period.key: period for period in lasting}
+        for key, headline in found.items():
+            earlier = known.pop(key, None)
+            if earlier and earlier.headline == headline:
+                continue
+            pool = subject_of(key)
+            began_at = _fell_silent_at(pool, alerts, survey.now, earlier)
+            if earlier:
+                end_periods([earlier.id], began_at)
+            AlertPeriod.objects.create(key=key, headline=headline, concerns=[pool], began_at=began_at)
+        end_periods([period.id for period in known.values()], survey.now)
+
+
+def _absences(survey: Survey) -> dict[str, str]:
+    """Return the headlines by their keys. While every runner calls, that costs one small query."""
+    unpaused = Runner.objects.filter(state=RunnerState.APPROVED, paused_at=None)
+    quiet = unpaused.filter(last_seen_at__lt=survey.now - settings.LIMITS.silent_after)
+    if is_without_server(survey) or not quiet.exists():
+        return {}
+    runners: Counter[str] = Counter()
+    away: Counter[str] = Counter()
+    for group in present(survey.groups):
+        if group.sample.is_fleet or group.sample.state != RunnerState.APPROVED:
+            continue
+        counts = dict.fromkeys(group.sample.pools, len(group))
+        runners.update(counts)
+        if status_of(group.sample) == "away":
+            away.update(counts)
+    return {
+        AWAY.key(pool): f"{count} of {many(runners[pool], 'runner')} in {pool} {'was' if count == 1 else 'were'} away."
+        for pool, count in away.items()
+    }
+
+
+def _fell_silent_at(pool: str, alerts: Sequence[Alert], now: datetime, earlier: AlertPeriod | None) -> datetime:
+    """Return the last call of the runners that have just been missed. Return `now` if the numbers changed otherwise."""
+    since = now - 2 * settings.LIMITS.connected_within
+    if earlier:
+        since = max(since, earlier.began_at)
+    calls = [alert.since for alert in alerts if alert.kind is SILENT and pool in alert.concerns]
+    return max((call for call in calls if call and call > since), default=now)

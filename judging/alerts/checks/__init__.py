@@ -1,0 +1,1 @@
+"""The checks that find alerts, in one file for each subject. `current.py` lists them."""

@@ -1,0 +1,70 @@
+"""The runners that are too old to get jobs, for the alert, `migrate` and the dialog that reopens the site."""
+
+from collections.abc import Iterator, Sequence
+
+from judging.alerts.kinds import Alert, FixPage, Kind, source
+from judging.capacity.machines import LATELY
+from judging.capacity.queries import has_gone, with_contact
+from judging.capacity.survey import Survey
+from judging.text import listed
+from runners.agent import PRODUCT
+from runners.models import BY_NAME, IS_FLEET, IS_UNWELL, Runner, RunnerState
+from runners.releases import OLDEST, is_too_old
+
+MOST_NAMED = 20
+
+
+def old_runners() -> list[Runner]:
+    """Return the approved ones, connected or not. A fleet counts by its last members, because its image needs the upgrade."""
+    ours = Runner.objects.filter(IS_UNWELL | IS_FLEET, state=RunnerState.APPROVED, product=PRODUCT)
+    old = []
+    for runner in with_contact(ours).select_related("fleet").order_by(BY_NAME):
+        # A fleet lists its members' versions, the oldest first.
+        oldest_version = runner.version.split(", ")[0]
+        if is_too_old(runner.product, oldest_version) and not has_gone(runner):
+            old.append(runner)
+    return old
+
+
+def old_runners_warning() -> str:
+    """Return what to do about them, or nothing if there are none."""
+    old = old_runners()
+    return _alert(old).words + f" {_remedy(old)}" if old else ""
+
+
+def _names(old: Sequence[Runner]) -> list[str]:
+    units = dict.fromkeys(runner.fleet or runner for runner in old)
+    return [f"the fleet {unit.name}" if unit.is_fleet else unit.name for unit in units]
+
+
+def _remedy(old: Sequence[Runner]) -> str:
+    which = "it" if len(_names(old)) == 1 else "them"
+    remedy = f"Upgrade {which} to Assize {OLDEST} or newer."
+    if any(runner.is_fleet or runner.fleet_id for runner in old):
+        remedy += " A fleet needs a new image."
+    return remedy
+
+
+def _alert(old: Sequence[Runner], *, red: bool = True) -> Alert:
+    return Alert(
+        TOO_OLD,
+        f"Too old to get jobs: {listed(_names(old), most=MOST_NAMED)}.",
+        _remedy(old),
+        red=red,
+        concerns=frozenset(pool for runner in old for pool in runner.pools),
+    )
+
+
+def _still_old(_subject: str, _survey: Survey) -> str:
+    return "It is paused or no longer answers, and is still too old." if old_runners() else ""
+
+
+TOO_OLD = Kind("too-old", FixPage.RUNNERS, "a-runner-takes-no-work", _still_old)
+
+
+@source("the runners' releases", TOO_OLD)
+def of_releases(survey: Survey) -> Iterator[Alert]:
+    """A runner that is paused or has long been switched off gets only a note."""
+    if old := old_runners():
+        calls = [runner.last_seen_at for runner in old if runner.last_seen_at and runner.paused_at is None]
+        yield _alert(old, red=any(call > survey.now - LATELY for call in calls))

@@ -1,0 +1,256 @@
+"""The alerts about a pool that is short of runners or falls behind, with the runners that could help it."""
+
+import math
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+from datetime import timedelta
+from typing import Any
+from uuid import UUID
+
+from django.conf import settings
+from django.db import connection
+from django.db.models import Q, QuerySet, Sum
+
+from judging.alerts.kinds import Alert, FixPage, Kind, Level
+from judging.capacity.backlogs import ARRIVALS_WITHIN, BEARABLE, LONG_WAIT, TOO_LONG, Backlog, Estimate
+from judging.capacity.fallback_pools import helps_with
+from judging.capacity.fallbacks import fallback_words
+from judging.capacity.machines import LATELY
+from judging.capacity.needs import Need, present_needs
+from judging.capacity.pools import PoolState, pool_states
+from judging.capacity.queries import RunnerGroup
+from judging.capacity.runner_states import ABSENT, by_name, present, status_of
+from judging.capacity.spare_runners import offer_for
+from judging.capacity.survey import Survey
+from judging.capacity.why_waiting import ABOUT_RUNNERS, Obstacle
+from judging.queue.pause_failing import held_back_runners
+from judging.text import listed, many, roughly
+from runners.models import IS_UNWELL, Runner, RunnerState
+
+HEARD_WITHIN = timedelta(days=1)
+DELAYS = "That delays "
+
+# The kinds of runners that a claim would give four in five of the next jobs, but for their pools, and the memory that this takes.
+_ABLE = """
+WITH next AS (
+    SELECT lane_id, head_needs FROM judging_thread WHERE claimable AND lane_id = ANY (%(lanes)s)
+    ORDER BY head_priority, head_place LIMIT 50
+), fitting AS (
+    SELECT k.kind, judge_least_room(w.lane_id, w.head_needs) AS room, sum(w.jobs) AS jobs
+    FROM (SELECT lane_id, head_needs, count(*) AS jobs FROM next GROUP BY 1, 2) w,
+        judge_kinds_for(w.lane_id, w.head_needs, p_any_pool => true) k
+    WHERE k.fits = 'yes' GROUP BY 1, 2)
+SELECT kind, min(room) FROM (SELECT kind, room, sum(jobs) OVER (PARTITION BY kind ORDER BY room) AS jobs FROM fitting) up_to
+WHERE jobs >= 0.8 * (SELECT count(*) FROM next) GROUP BY kind
+"""
+
+
+def _still_waiting(pool: str, survey: Survey) -> str:
+    backlog = survey.backlogs.get(pool, Backlog())
+    return "Jobs still wait there." if backlog.jobs and not backlog.estimate else ""
+
+
+BEHIND = Kind(
+    "behind",
+    FixPage.POOLS,
+    "submissions-wait",
+    _still_waiting,
+    good_news=lambda pool, _: f"The pool {pool} keeps up again.",
+    hidden_by_maintenance=True,
+    level=Level.BEHIND,
+)
+
+
+def _still_short(pools: str, survey: Survey) -> str:
+    names = set(pools.split(", "))
+    need, own = survey.once(present_needs).of_pool(min(names)), own_runners(names, survey)
+    if (own.absent or not own.working) and not any(names.intersection(work.pools) for work in survey.expected):
+        return "Its work is over, or was moved or deleted."
+    if not is_short(own, need):
+        return ""
+    return f"It still {need.words}." if need else "Most of its runners still take no jobs."
+
+
+TOO_FEW = Kind(
+    "too_few",
+    FixPage.POOLS,
+    "submissions-wait",
+    _still_short,
+    good_news=lambda pools, _: f"The pool {pools} has enough runners again.",
+    hidden_by_maintenance=True,
+    level=Level.SHORT,
+)
+
+
+def own_runners(pools: Collection[str], survey: Survey) -> PoolState:
+    return PoolState([group for group in present(survey.groups) if not group.sample.pools.isdisjoint(pools)])
+
+
+def wait_in(pools: Collection[str], survey: Survey) -> int | None:
+    """Return the seconds that a new job of these pools would wait, or None if nothing tells."""
+    waits = [survey.once(pool_states)[pool].wait for pool in pools]
+    return min((wait for wait in waits if wait is not None), default=None)
+
+
+def is_short(own: PoolState, need: Need | None) -> bool:
+    """Without a forecast, a pool is short once most of its runners take no jobs."""
+    return bool(need.lacking) if need else not own.working or own.absent > own.working
+
+
+def misses_runners(pools: Collection[str], survey: Survey) -> bool:
+    """Return True if these pools are short because of runners that were heard lately. Older ones may never come back."""
+    need, own = survey.once(present_needs).of_pool(min(pools)), own_runners(pools, survey)
+    absent = [key for group in own.having(*ABSENT) for key in group.ids]
+    lately = Runner.objects.filter(id__in=absent, last_seen_at__gt=survey.now - (HEARD_WITHIN if need else LATELY))
+    return is_short(own, need) and lately.exists()
+
+
+def shortage(pools: Collection[str], lanes: Collection[UUID | str], need: Need | None, survey: Survey) -> tuple[str, str]:
+    """Return the sentence about pools that are short of runners, and one about the wait of these lanes."""
+    own, names = own_runners(pools, survey), listed(sorted(pools))
+    headline = f"The pool {names} has too few runners" if len(pools) == 1 else f"The pools {names} have too few runners"
+    if own.absent:
+        statuses = " or ".join(status for status in ABSENT if own.counts[status])
+        total = many(sum(own.counts.values()), "runner")
+        headline = f"{own.absent} of {total} in {names} {'is' if own.absent == 1 else 'are'} {statuses}"
+    if need and need.lacking:
+        headline += f": {'it' if len(pools) == 1 else 'their work'} {need.words}"
+
+    wait, helps = wait_in(pools, survey), helps_with(lanes, survey)
+    if wait is None:
+        return f"{headline}.", fallback_words(helps)
+    does = f"{'keeps up' if wait <= BEARABLE else 'helps'}: a new job waits about {roughly(wait)}"
+    return f"{headline}.", fallback_words(helps, does) or f"A new job waits {roughly(wait)}."
+
+
+def too_few_alerts(helped: Sequence[Alert], others: Sequence[Alert], survey: Survey) -> Iterator[Alert]:
+    """Yield one alert for each pool that has lost most of its workers, or whose work is `helped` by a fallback alone."""
+    found: dict[str, Alert] = {}
+    for alert in [*helped, *_lost_most(others, survey)]:
+        need = survey.once(present_needs).of_pool(min(alert.pools))
+        pools = frozenset(need.pools) if need and need.lacking else alert.pools
+        subject = ", ".join(sorted(pools))
+        known = found.get(subject) or replace(alert, kind=TOO_FEW, subject=subject, pools=pools, waiting=0, stops_contest=False)
+        found[subject] = replace(known, concerns=known.concerns | alert.concerns, waiting=known.waiting + alert.waiting)
+    for alert in found.values():
+        need = survey.once(present_needs).of_pool(min(alert.pools))
+        headline, cause = shortage(alert.pools, alert.concerns, need, survey)
+        yield replace(alert, headline=headline, cause=cause)
+
+
+def _lost_most(others: Sequence[Alert], survey: Survey) -> Iterator[Alert]:
+    """Yield an alert without words for the running contests that have lost most of their workers, but are not stopped."""
+    lately = Runner.objects.filter(last_seen_at__gt=survey.now - HEARD_WITHIN)
+    if not survey.expected or not _has_lost_most_of_a_kind(lately, survey):
+        return
+    needs = survey.once(present_needs)
+    short = [need for need in map(needs.of_contest, needs.forecasts) if need and 2 * need.workers < need.needed]
+    serving = [group for need in short for group in need.serving]
+    silent_groups = [group for group in serving if not group.sample.is_heard]
+    silent = {key for group in silent_groups for key in group.ids}
+    heard = set(map(str, lately.filter(id__in=silent).values_list("id", flat=True)))
+    outages = [alert for alert in others if alert.red and alert.obstacle in ABOUT_RUNNERS]
+    stopped = {lane for alert in outages for lane in alert.concerns}
+    for need in short:
+        running = [work for work in need.works if work.is_open(survey.now) and not work.is_trial]
+        is_told = not need.workers and any(work.lane in stopped for work in running)
+        if running and not is_told and 2 * need.workers < _usual_workers(need, heard):
+            alert = Alert(TOO_FEW, "", "Check their computers and network.", obstacle=Obstacle.NONE_CONNECTED)
+            yield replace(alert, concerns=frozenset(work.lane for work in need.works), pools=frozenset(need.pools))
+
+
+def _has_lost_most_of_a_kind(runners: QuerySet[Runner], survey: Survey) -> bool:
+    """Without that, no pool has lost most of its workers. On most days this spares reading the forecasts."""
+    is_lost = Q(last_seen_at__lt=survey.now - settings.LIMITS.silent_after) | IS_UNWELL
+    kinds = runners.filter(state=RunnerState.APPROVED, paused_at=None).order_by().values("kind")
+    return kinds.annotate(lost=Sum("workers", filter=is_lost)).filter(lost__gt=Sum("workers") / 2).exists()
+
+
+def _usual_workers(need: Need, heard: set[str]) -> int:
+    """Count the unpaused workers that answer, and the silent ones that were `heard` lately."""
+    unwell = [group for group in need.members if status_of(group.sample) == "unwell"]
+    silent = [group for group in need.serving if status_of(group.sample) == "away"]
+    lost = sum(group.sample.workers * len(heard.intersection(group.ids)) for group in silent)
+    return need.workers + lost + sum(group.workers for group in unwell)
+
+
+def behind_alerts(survey: Survey) -> Iterator[Alert]:
+    works = {work.lane: work for work in survey.expected}
+    for pool, backlog in survey.backlogs.items():
+        estimate = backlog.estimate
+        if not estimate or not estimate.is_behind(was_behind=BEHIND.key(pool) in survey.incidents):
+            continue
+        waiting = [works[lane] for lane in estimate.lanes if lane in works]
+        titles = listed(sorted(work.title for work in waiting), most=2)
+        is_red = not survey.patient_lanes.issuperset(estimate.lanes)
+        # The next submission of any contest that has only this pool would wait as long.
+        confined = [work.lane for work in survey.expected if is_red and work.pools == (pool,)]
+        gets = 60 * estimate.arrivals / ARRIVALS_WITHIN.seconds
+        finishes = 60 * estimate.runners / estimate.took
+        alert = Alert(
+            BEHIND,
+            f"The pool {pool} is behind: a new job waits about {roughly(estimate.wait)}.",
+            f"It gets {gets:.1f} jobs a minute and finishes {finishes:.1f}.",
+            subject=pool,
+            cause=f"{DELAYS}{titles}." if titles else "",
+            red=is_red,
+            concerns=frozenset([*estimate.lanes, *confined]),
+            pools=frozenset([pool]),
+        )
+        yield _with_remedy(alert, pool, estimate, survey)
+
+
+def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) -> Alert:
+    def saying(remedy: str, **changes: Any) -> Alert:
+        return replace(alert, remedy=f"{alert.remedy} {remedy}", **changes)
+
+    groups = idle_for_waiting(estimate.lanes, survey)
+    able = by_name(groups)
+    for held_back in held_back_runners():
+        able.pop(str(held_back), None)
+    fleets = [runner for runner in able.values() if runner.is_fleet and pool in runner.pools]
+    if fleet := _growing_fleet(fleets, estimate, survey):
+        return saying(f"The fleet {fleet} is still growing.", red=False)
+    alone = estimate.catch_up()
+    if alone is not None and estimate.wait <= TOO_LONG:
+        return saying(f"It catches up in about {roughly(alone)}.")
+
+    # Runners that were retagged a moment ago have claimed nothing yet, so the estimate lacks them.
+    own = [runner for runner in able.values() if pool in runner.pools and not runner.is_fleet]
+    busy = survey.once(pool_states)[pool].counts["busy"]
+    soon = replace(estimate, runners=busy + sum(runner.workers for runner in own))
+    if own and soon.catch_up() and soon.wait <= TOO_LONG:
+        return saying(f"With its {many(len(own), 'idle runner')} at work, it catches up in about {roughly(soon.catch_up())}.")
+
+    # Enough for what arrives, and to work off the backlog in ten minutes.
+    wanted = estimate.load + estimate.ahead * estimate.took / LONG_WAIT
+    lacking = max(math.ceil(wanted - estimate.runners), 1)
+    offer = offer_for(pool, groups, survey, lanes=estimate.lanes, lacking=lacking)
+    if offer is None:
+        return saying(f"No other runner is free for this work. To catch up, it needs {many(lacking, 'more runner')}.")
+
+    helped = estimate.catch_up(offer.workers.total())
+    outcome = f"still need {lacking - offer.workers.total()} more"
+    if helped is not None:
+        outcome = f"catch up in about {roughly(helped)}"
+    return alert.with_offer(offer, f"With {offer.with_donor('idle runner')}, it would {outcome}.")
+
+
+def _growing_fleet(fleets: list[Any], estimate: Estimate, survey: Survey) -> str:
+    """Return a fleet with room that has just grown, or has had no time to."""
+    patience = settings.LIMITS.fleet_start.total_seconds()
+    for fleet in fleets:
+        unchanged_for = (survey.now - (fleet.joined_at or fleet.registered_at)).total_seconds()
+        has_time = min(unchanged_for, estimate.waited) < patience and estimate.waited < LONG_WAIT
+        if has_time and fleet.members_answering < fleet.max_members:
+            return fleet.name
+    return ""
+
+
+def idle_for_waiting(lanes: list[UUID], survey: Survey) -> list[RunnerGroup]:
+    """Return the idle runners and fleets of any pool that could take what waits in these lanes."""
+    with connection.cursor() as cursor:
+        cursor.execute(_ABLE, {"lanes": lanes})
+        rooms = dict(cursor.fetchall())
+    idle = [group for group in survey.groups if status_of(group.sample) == "idle" and group.sample.kind in rooms]
+    return [group.with_room(rooms[group.sample.kind]) for group in idle]

@@ -1,0 +1,35 @@
+"""The code with which the connected runners judge each type, and the alert if it differs."""
+
+from collections.abc import Iterator
+
+from judging.alerts.kinds import Alert, FixPage, Kind, source
+from judging.capacity.machines import declared_judges, digests_in
+from judging.capacity.survey import Survey
+from judging.models import Lane
+from judging.queue.fallbacks import fallback_names
+from judging.text import listed
+
+UNEQUAL_JUDGES = Kind("unequal-judges", FixPage.RUNNERS, "verdicts-are-wrong-or-vary")
+
+
+@source("the judges' code", UNEQUAL_JUDGES)
+def of_judges(_survey: Survey) -> Iterator[Alert]:
+    for problem_type, judges in sorted(declared_judges().items()):
+        holders = {judge.digest: judge.runner_name for judge in judges}
+        if len(holders) == 1:
+            continue
+        lanes = Lane.objects.filter(problem_type=problem_type).values_list("id", "pools")
+        fallbacks = fallback_names()
+        judging = {lane: [*pools, *(fallbacks[pool] for pool in pools if pool in fallbacks)] for lane, pools in lanes}
+        mixed = [lane for lane, pools in judging.items() if len(digests_in(pools, judges)) > 1]
+        having = [f"{name} has {digest:.8}" for digest, name in holders.items()]
+        yield Alert(
+            UNEQUAL_JUDGES,
+            f"The runners for {problem_type} have different versions of the judge's code.",
+            "Give them the same files, then rejudge.",
+            subject=problem_type,
+            # Another pool can try new code on purpose.
+            red=bool(mixed),
+            cause=f"{listed(having)}.",
+            concerns=frozenset([problem_type, *mixed]),
+        )

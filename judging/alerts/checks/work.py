@@ -1,0 +1,468 @@
+"""The alerts about work that no runner takes: that of contests first, then any other that waits."""
+
+import functools
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import timedelta
+from uuid import UUID
+
+from django.urls import reverse_lazy
+
+from config.shared.database import is_recent
+from judging.alerts.checks.late_jobs import HOLDING, holding_alerts
+from judging.alerts.checks.pools import BEHIND, TOO_FEW, behind_alerts, idle_for_waiting, own_runners, too_few_alerts
+from judging.alerts.checks.runners import PAUSED, reinstalled
+from judging.alerts.checks.servers import is_without_server
+from judging.alerts.kinds import FRESH, Alert, FixPage, Kind, Level, as_sentence, kind_of, measured_again, source, subject_of
+from judging.capacity.backlogs import LONG_WAIT
+from judging.capacity.coverage import Cover, ExpectedWork, able_kinds
+from judging.capacity.fallback_pools import fallback_takes, helps_with
+from judging.capacity.fallbacks import fallback_words
+from judging.capacity.needs import present_needs
+from judging.capacity.runner_states import status_of
+from judging.capacity.spare_runners import offer_for
+from judging.capacity.survey import Survey
+from judging.capacity.waits import Heap, Work, explain_coming
+from judging.capacity.why_waiting import ABOUT_RUNNERS, STEPPED_OVER, WAITS_FOR, Obstacle, WaitsFor, language_title, sentence
+from judging.models import Maintenance
+from judging.models.submissions import PRIVATE_WORK
+from judging.text import identifier, listed
+from runners.models import Pool, Runner, RunnerState, serves
+
+RESUME = "runners.pause_runner"
+MOST_CAUSES = 2
+MOST_OFFERS = 5
+"""Each costs a dozen queries, and one dead pool can stop hundreds of classes."""
+REMEDIES = {
+    Obstacle.NONE_CONNECTED: "Start a runner, or check its computer and network.",
+    Obstacle.UNWELL: "Do what the runner's own alert says, or start another runner. Judging then goes on by itself.",
+    Obstacle.ALL_PAUSED: "Resume a runner.",
+    Obstacle.NO_POOL: "Use Retag to add a runner to that pool, or to move the contest to another pool.",
+    Obstacle.NO_TYPE: "Start a runner, and approve it.",
+    Obstacle.NO_FLAG: "Start a runner for this work, and approve it.",
+    Obstacle.EXTERNAL_OFF: "Switch it on.",
+    Obstacle.PAUSED: "Resume the queue.",
+}
+"""The sentences of the other causes have their remedy."""
+HELPED, IN_PART = " helped", " in part"
+"""These end the subject of an alert about a part of the work. When it gets worse, the key changes, and that is sent."""
+REPLACED = "Another alert about these submissions has taken its place."
+
+
+def pools_told_by(key: str, survey: Survey) -> set[str]:
+    """Return the pools whose state a stored alert tells. Its subject is a contest's id, or the names of pools."""
+    subject = subject_of(key)
+    if kind_of(key) not in STATES or subject.endswith((HELPED, IN_PART)):
+        return set()
+    if identifier(subject) is None:
+        return set(subject.split(", "))
+    if kind_of(key) == STUCK.name:
+        # What stops a whole contest has the kind CONTEST.
+        return set()
+    return {pool for work in survey.expected if str(work.contest) == subject for pool in work.pools}
+
+
+def helped_key(key: str) -> str:
+    """Return the key that an alert about a part of the work has while a fallback judges that part."""
+    return _place_of(key) + HELPED
+
+
+def _place_of(subject: str) -> str:
+    return subject.removesuffix(HELPED).removesuffix(IN_PART)
+
+
+def _title_of(subject: str, survey: Survey) -> str:
+    return next((work.title for work in survey.expected if str(work.contest) == _place_of(subject)), "")
+
+
+def _still_stopped(subject: str, survey: Survey, own_kind: str = "") -> str:
+    place = _place_of(subject)
+    if identifier(place) is None:
+        # A pool's jobs count for their contest from an hour before the start.
+        return REPLACED if any(kind_of(key) in {CONTEST.name, STUCK.name, own_kind} for key in survey.incidents) else ""
+    if not _title_of(place, survey):
+        return "The contest is over, or was moved or deleted."
+    if any(key.startswith(kind.key(place)) for kind in (CONTEST, STUCK, PAUSED) for key in survey.incidents):
+        return REPLACED
+    covers = [cover for (work, language), cover in survey.covers.items() if str(work.contest) == place and not language]
+    return "It still has no runner of its own." if any(ABOUT_RUNNERS.intersection(cover.obstacles) for cover in covers) else ""
+
+
+def _still_waiting(subject: str, survey: Survey, own_kind: str = "") -> str:
+    languages = survey.incidents.get(LANGUAGES.key(subject))
+    return REPLACED if languages and languages.red else _still_stopped(subject, survey, own_kind)
+
+
+def _still_lacking(contest: str, survey: Survey) -> str:
+    if any(key.startswith(LANGUAGES.key(_place_of(contest))) for key in survey.incidents):
+        return REPLACED
+    if Runner.objects.filter(state=RunnerState.REVOKED, revoked_at__gt=survey.now - FRESH).exists():
+        return "A runner was removed. Teams cannot choose a language that no runner has."
+    return _still_stopped(contest, survey)
+
+
+def _judged_again(contest: str, survey: Survey) -> str:
+    return f"{_title_of(contest, survey)} is judged again."
+
+
+_work_kind = functools.partial(Kind, for_colleagues=True, hidden_by_maintenance=True)
+CONTEST = _work_kind("contest", FixPage.RUNNERS, "submissions-wait", _still_stopped, _judged_again, level=Level.STOPPED)
+LANGUAGES = _work_kind("languages", FixPage.RUNNERS, "submissions-wait", _still_lacking)
+STUCK = _work_kind("stuck", FixPage.RUNNERS, "submissions-wait", _still_waiting, level=Level.STOPPED)
+SLOW = _work_kind("slow", FixPage.LANES, "submissions-wait", functools.partial(_still_waiting, own_kind="slow"), level=Level.BEHIND)
+NO_LIMIT = _work_kind("no_limit", FixPage.JOBS, "a-problem-cannot-be-judged-or-run", functools.partial(_still_stopped, own_kind="no_limit"))
+NO_TESTS = _work_kind("no_tests", FixPage.JOBS, "a-problem-cannot-be-judged-or-run", functools.partial(_still_stopped, own_kind="no_tests"))
+EXTERNAL_OFF = _work_kind(
+    "external_off", FixPage.MAINTENANCE, "judging-is-paused", functools.partial(_still_stopped, own_kind="external_off")
+)
+MAINTENANCE = Kind("maintenance", FixPage.MAINTENANCE, "judging-is-paused", measured_again, for_colleagues=True)
+STATES = {kind.name: kind.level for kind in (TOO_FEW, BEHIND, SLOW, STUCK, CONTEST)}
+KINDS = dict.fromkeys(ABOUT_RUNNERS, STUCK) | {
+    Obstacle.NO_LIMIT: NO_LIMIT,
+    Obstacle.NO_TESTS: NO_TESTS,
+    Obstacle.EXTERNAL_OFF: EXTERNAL_OFF,
+    Obstacle.PAUSED: PAUSED,
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Gap:
+    """A contest's problem that no runner takes, in one `language` or in any. It `is_helped` if a fallback does."""
+
+    work: ExpectedWork
+    language: str
+    obstacle: Obstacle
+    cover: Cover
+    is_helped: bool = False
+
+    @property
+    def kind(self) -> Kind:
+        if self.obstacle is Obstacle.NO_LIMIT:
+            return NO_LIMIT
+        return LANGUAGES if self.language else CONTEST
+
+    @property
+    def demand(self) -> ExpectedWork:
+        return replace(self.work, languages=(self.language,)) if self.language else self.work
+
+    def holds_up(self, heap: Heap) -> bool:
+        return self.language in {"", heap.wait.language}
+
+
+@source("waiting work", CONTEST, LANGUAGES, STUCK, SLOW, NO_LIMIT, NO_TESTS, EXTERNAL_OFF, BEHIND, TOO_FEW, HOLDING, MAINTENANCE)
+def of_work(survey: Survey) -> list[Alert]:
+    """Return one alert for each fault. Waiting jobs add none to their contest's."""
+    if is_without_server(survey):
+        return []
+    if survey.installation.level != Maintenance.OPEN:
+        return [maintenance_alert(survey.installation.level, survey.expected)]
+
+    gaps = list(_gaps(survey))
+    behind = list(behind_alerts(survey)) if survey.heaps else []
+    waiting, heaps = _sorted_heaps(gaps, behind, survey)
+    problems = Counter(work.contest for work in survey.expected)
+    alerts = list(_of_gaps(gaps, waiting, problems, survey))
+    # The jury's solutions and rejudgings in a dead pool are a part of the same outage.
+    dead = {pool for alert in alerts if alert.obstacle not in STEPPED_OVER for pool in alert.pools}
+    heaps = [heap for heap in heaps if heap.oldest_of_teams or not heap.wait.need.pools <= dead or _kind_of(heap, survey) is not STUCK]
+    alerts += [*behind, *_of_heaps(heaps, problems, survey)]
+
+    helped = [alert for alert in alerts if alert.kind is TOO_FEW]
+    alerts = [_with_fallback(alert, survey) for alert in alerts if alert.kind is not TOO_FEW]
+    for short in list(too_few_alerts(helped, alerts, survey)):
+        alerts = _with_shortage(alerts, short)
+    return [*_with_offers(alerts, gaps, survey), *holding_alerts(survey.heaps, survey.now)]
+
+
+def _sorted_heaps(gaps: Sequence[Gap], behind: Sequence[Alert], survey: Survey) -> tuple[Counter[Gap], list[Heap]]:
+    """Return how many jobs wait for each gap, and the heaps that may need an alert of their own."""
+    gaps_by_lane: dict[UUID, list[Gap]] = defaultdict(list)
+    for each in gaps:
+        gaps_by_lane[each.work.lane].append(each)
+    lanes_behind = {lane for alert in behind for lane in alert.concerns}
+    waiting: Counter[Gap] = Counter()
+    others = []
+    # Private work that waits is cancelled soon, which has an alert of its own.
+    for heap in (heap for heap in survey.heaps if heap.wait.need.problem_type not in PRIVATE_WORK):
+        if Obstacle.MISSING_FILE in heap.wait.lasting:
+            continue
+        gap = next((gap for gap in gaps_by_lane[heap.lane] if gap.holds_up(heap)), None)
+        is_helped = _is_helped(heap, survey)
+        if gap and (is_helped or not gap.is_helped or not heap.oldest_of_teams):
+            waiting[gap] += heap.depth
+        elif heap.wait.lasting:
+            others.append(heap)
+        # Jobs that a runner takes, also a fallback's, can only be slow.
+        if (is_helped or not (gap or heap.wait.lasting)) and heap.lane not in lanes_behind:
+            others.append(replace(heap, wait=replace(heap.wait, lasting=())))
+    return waiting, others
+
+
+def _is_helped(heap: Heap, survey: Survey) -> bool:
+    return bool(heap.wait.lasting) and fallback_takes(Work(heap.lane, heap.needs), survey, is_waiting=True)
+
+
+def _with_fallback(alert: Alert, survey: Survey) -> Alert:
+    if alert.level is not Level.BEHIND and alert.obstacle not in ABOUT_RUNNERS:
+        return alert
+    does = "judges, but does not keep up" if alert.level is Level.BEHIND else "judges meanwhile"
+    sentences = [alert.cause, fallback_words(helps_with(alert.concerns, survey), does)]
+    # The contests that it delays come last, so that a page can leave them out.
+    return replace(alert, cause=" ".join(reversed(sentences) if alert.kind is BEHIND else sentences).strip())
+
+
+def _with_shortage(alerts: Sequence[Alert], short: Alert) -> list[Alert]:
+    """The worst state wins: if the pool is behind too, the shortage becomes the cause of that alert."""
+    merged, left = [], short.concerns
+    for alert in alerts:
+        if alert.level is not Level.BEHIND or alert.pools.isdisjoint(short.pools):
+            merged.append(alert)
+            continue
+        # Only an alert that names no contest may concern the others.
+        concerns = alert.concerns | short.concerns if alert.kind is BEHIND else alert.concerns
+        left -= concerns
+        cause, remedy = f"{short.headline} {alert.cause}".strip(), f"{short.remedy} {alert.remedy}"
+        merged.append(replace(alert, red=True, cause=cause, remedy=remedy, concerns=concerns, obstacle=short.obstacle))
+    return [*merged, replace(short, concerns=left)] if left else merged
+
+
+def _with_offers(alerts: Sequence[Alert], gaps: Sequence[Gap], survey: Survey) -> Iterator[Alert]:
+    """Add a remedy to the worst alerts about a lack of runners. Those about one pool all get the same."""
+    lacking = [alert for alert in alerts if alert.red and alert.obstacle in ABOUT_RUNNERS]
+    alike: dict[object, list[Alert]] = defaultdict(list)
+    for alert in sorted(lacking, key=lambda alert: (not alert.stops_contest, -alert.waiting)):
+        # A pool that is behind has its own offer, for the jobs that wait.
+        if alert.kind is not BEHIND or alert.obstacle is Obstacle.ALL_PAUSED:
+            alike[alert.pools or alert.key].append(alert)
+    offers: dict[str, Alert] = {}
+    for group in list(alike.values())[:MOST_OFFERS]:
+        lanes = frozenset(lane for alert in group for lane in alert.concerns)
+        offer = _with_offer(replace(group[0], remedy="", concerns=lanes), gaps, survey)
+        offers |= dict.fromkeys((alert.key for alert in group), offer)
+    for alert in alerts:
+        offer = offers.get(alert.key, replace(alert, remedy=""))
+        remedy = " ".join(
+            filter(None, [reinstalled(survey, alert.pools) if alert.pools and alert.obstacle else "", alert.remedy, offer.remedy])
+        )
+        yield replace(alert, remedy=remedy, button=offer.button, dialog=offer.dialog, permission=offer.permission)
+
+
+def _with_offer(alert: Alert, gaps: Sequence[Gap], survey: Survey) -> Alert:
+    """Add the runners of another pool that could take the work, unless a pause is the cause."""
+    pools = {work.lane: sorted(work.pools) for work in survey.expected if work.lane in alert.concerns}
+    pools |= {heap.lane: sorted(heap.wait.need.pools) for heap in survey.heaps if heap.lane in alert.concerns}
+    pool = min(pools.values())[0]
+    if alert.obstacle is Obstacle.ALL_PAUSED:
+        return _with_resuming(alert, {name for names in pools.values() for name in names}, survey)
+    need = survey.once(present_needs).of_pool(pool)
+    if need and need.lacking and (alert.pools or not need.workers):
+        return alert.with_offer(need.offer, f"Or borrow {need.offer.with_donor('runner')}.") if need.offer else alert
+
+    idle = [group for group in survey.groups if status_of(group.sample) == "idle"]
+    if all(pool in group.sample.pools for group in idle):
+        return alert
+    lanes = [lane for lane in pools if pool in pools[lane]]
+    demands = [gap.demand for gap in gaps if gap.work.lane in lanes and alert.kind in (gap.kind, TOO_FEW)]
+    if not demands:
+        idle = idle_for_waiting(lanes, survey)
+    for kinds in able_kinds(demands).values():
+        idle = [group for group in idle if group.sample.kind in kinds]
+    lost = sum(group.workers for group in survey.groups if pool in group.sample.pools)
+    offer = offer_for(pool, idle, survey, lanes=lanes, lacking=max(lost, 1))
+    return alert.with_offer(offer, f"Or borrow {offer.with_donor('idle runner')}.") if offer else alert
+
+
+def _with_resuming(alert: Alert, pools: set[str], survey: Survey) -> Alert:
+    """Add the note of the latest pause, and the button that ends it."""
+    paused = [group for group in survey.groups if status_of(group.sample) == "paused"]
+    page = Pool.objects.filter(name__in=[name for group in paused for name in group.sample.pools & pools]).first()
+    if page is None:
+        return alert
+    runners = Runner.objects.filter(serves(page.name), state=RunnerState.APPROVED).exclude(paused_at=None)
+    note = runners.order_by("-paused_at").values_list("paused_reason", flat=True).first()
+    return replace(
+        alert,
+        remedy=f"The pause's note: {as_sentence(note)}" if note else "",
+        button=f"Resume the runners of {page.name}",
+        dialog=reverse_lazy("admin:runners_pool_resume", args=[page.pk]),
+        permission=RESUME,
+    )
+
+
+def maintenance_alert(level: str, expected: Sequence[ExpectedWork]) -> Alert:
+    is_closed = level == Maintenance.CLOSED
+    stops_contest = any(work.is_running for work in expected)
+    words = "Judging is stopping for maintenance: runners get no new submissions."
+    if is_closed:
+        words = "Judging is closed for maintenance."
+    return Alert(
+        MAINTENANCE,
+        words,
+        "Reopen it when the work is done.",
+        red=is_closed or stops_contest,
+        stops_contest=stops_contest,
+    )
+
+
+def _gaps(survey: Survey) -> Iterator[Gap]:
+    for (work, language), cover in survey.covers.items():
+        obstacle = next((each for each in cover.obstacles if each in ABOUT_RUNNERS), None)
+        # Teams cannot choose a language that no approved runner has.
+        if obstacle is not None and (cover.is_offered or not language):
+            yield Gap(work, language, obstacle, cover, fallback_takes(cover.work, survey))
+        # Another maker's runner may take it without one.
+        if cover.lacks_limit and cover.obstacles:
+            yield Gap(work, language, Obstacle.NO_LIMIT, cover)
+
+
+def _of_gaps(gaps: Sequence[Gap], waiting: Counter[Gap], problems: Counter[UUID], survey: Survey) -> Iterator[Alert]:
+    if not gaps:
+        return
+    waits = explain_coming([gap.cover.work for gap in gaps], lambda: survey.groups)
+    reports = Runner.objects.exclude(unfetched={}).order_by().values_list("unfetched", flat=True).distinct()
+    unfetched = {version for report in reports for version in report}
+
+    @functools.cache
+    def cause(obstacle: Obstacle, work: Work) -> str:
+        """Hundreds of contests can share one. It is empty if the problem was deleted just now."""
+        return sentence(obstacle, waits[work]) if work in waits else ""
+
+    grouped: dict[tuple[Kind, UUID, bool], list[Gap]] = defaultdict(list)
+    for gap in gaps:
+        grouped[gap.kind, gap.work.contest, gap.is_helped].append(gap)
+    # A pool is stopped for a contest if it judges none of that contest's problems.
+    stopped = {gap.work for gap in gaps if gap.kind is CONTEST}
+    with_own_runner = {(work.contest, work.pools) for work in survey.expected if work not in stopped and not work.is_external}
+    with_fallback = {(gap.work.contest, gap.work.pools) for gap in gaps if gap.is_helped}
+    for (kind, place, is_helped), alike in grouped.items():
+        first, works = alike[0], [gap.work for gap in alike]
+        causes = dict.fromkeys(cause(gap.obstacle, gap.cover.work) for gap in alike)
+        alert = Alert(
+            kind,
+            _cannot_be_judged(works, problems),
+            REMEDIES.get(first.obstacle, ""),
+            subject=place,
+            stops_contest=any(work.is_running for work in works),
+            cause=" ".join(list(causes)[:MOST_CAUSES]),
+            concerns=frozenset(work.lane for work in works),
+            obstacle=first.obstacle,
+            waiting=sum(waiting[gap] for gap in alike),
+        )
+        if first.obstacle is Obstacle.NO_LIMIT:
+            alert = _of_limits(alert, works)
+        elif all(gap.obstacle is Obstacle.UNWELL and gap.cover.work.needs.strip() in unfetched for gap in alike):
+            # The runners are sound, and the package has an alert with the remedy.
+            alert = replace(alert, cause="The runners do not get its package from the server.", remedy="")
+        if first.language:
+            alert = _of_languages(alert, alike)
+        judged = with_own_runner if is_helped else with_own_runner | with_fallback
+        unjudged = [work for work in works if kind is CONTEST and (place, work.pools) not in judged]
+        pools = {pool for work in unjudged for pool in work.pools}
+        alert = replace(alert, pools=frozenset(pools), subject=place if pools or kind is not CONTEST else f"{place}{IN_PART}")
+        if is_helped:
+            languages = f"{listed(language_title(gap.language) for gap in alike)} in " if first.language else ""
+            alert = _as_helped(replace(alert, headline=f"Only the fallback judges {languages}{_named(works, problems)}."), place)
+        if alert.waiting or not first.work.is_trial:
+            yield alert
+
+
+def _as_helped(alert: Alert, place: UUID | str) -> Alert:
+    """Work that a fallback judges is not stopped. If it is all the work of some pools, those are short of runners."""
+    return replace(alert, kind=TOO_FEW if alert.pools else alert.kind, subject=f"{place}{HELPED}", stops_contest=False)
+
+
+def _cannot_be_judged(works: Sequence[ExpectedWork], problems: Counter[UUID]) -> str:
+    if any(work.is_running for work in works):
+        return f"{_named(works, problems)} cannot be judged."
+    return f"{_named(works, problems)} begins soon, and cannot be judged."
+
+
+def _named(works: Sequence[ExpectedWork], problems: Counter[UUID]) -> str:
+    """Return a contest's title, with the letters of these problems unless they are all that it has."""
+    letters = sorted({work.problem for work in works})
+    if len(letters) == problems[works[0].contest]:
+        return works[0].title
+    return f"{listed(letters)} of {works[0].title}"
+
+
+def _of_limits(alert: Alert, works: Sequence[ExpectedWork]) -> Alert:
+    headline = f"No time limit for {listed(work.problem for work in works)} of {works[0].title}."
+    remedy = "Set one in the contest's list of problems, and judging begins."
+    return replace(alert, headline=headline, cause="", remedy=remedy, filter="state__exact=queued", stops_contest=False)
+
+
+def _of_languages(alert: Alert, gaps: Sequence[Gap]) -> Alert:
+    work = gaps[0].work
+    titles = listed([language_title(gap.language) for gap in gaps])
+    is_broken = any(gap.obstacle is Obstacle.UNWELL for gap in gaps)
+    return replace(
+        alert,
+        headline=f"{work.title} cannot be judged in {titles}.",
+        # A contest that allows every language must not raise an alarm for a spare runner's.
+        red=bool(alert.waiting or is_broken or work.languages),
+        stops_contest=bool(alert.waiting and work.is_running),
+    )
+
+
+def _of_heaps(heaps: Sequence[Heap], problems: Counter[UUID], survey: Survey) -> Iterator[Alert]:
+    works = {work.lane: work for work in survey.expected}
+    grouped: dict[tuple[Kind, UUID | str, bool], list[Heap]] = defaultdict(list)
+    for heap in heaps:
+        place = works[heap.lane].contest if heap.lane in works else _pools_of(heap)
+        if kind := _kind_of(heap, survey):
+            grouped[kind, place, _is_helped(heap, survey)].append(heap)
+
+    # The longest wait is in front.
+    for (kind, place, is_helped), alike in grouped.items():
+        of_contest = [works[heap.lane] for heap in alike if heap.lane in works]
+        subject = f"to {_named(of_contest, problems)}" if of_contest else f"in the pool {_pools_of(alike[0])}"
+        alert = _of_heap(kind, f"Submissions {subject}", alike[0])
+        if kind is SLOW and all(_can_wait(heap, survey) for heap in alike):
+            alert = replace(alert, red=False)
+        # One team's greedy program stops no contest.
+        stops_all = kind is STUCK and not all(heap.wait.needs_room for heap in alike)
+        pools = alike[0].wait.need.pools
+        is_whole = kind is SLOW or (kind is STUCK and not of_contest and not own_runners(pools, survey).working)
+        alert = replace(
+            alert,
+            subject=f"{place}{IN_PART}" if kind is STUCK and not (is_whole or of_contest) else place,
+            pools=pools if is_whole else frozenset(),
+            stops_contest=stops_all and any(work.is_running for work in of_contest),
+            concerns=frozenset(heap.lane for heap in alike),
+            waiting=sum(heap.depth for heap in alike),
+        )
+        yield _as_helped(alert, place) if is_helped else alert
+
+
+def _can_wait(heap: Heap, survey: Survey) -> bool:
+    is_moving = any(backlog.estimate for pool, backlog in survey.backlogs.items() if pool in heap.wait.need.pools)
+    return is_moving and heap.lane in survey.patient_lanes
+
+
+def _pools_of(heap: Heap) -> str:
+    return ", ".join(sorted(heap.wait.need.pools))
+
+
+def _kind_of(heap: Heap, survey: Survey) -> Kind | None:
+    """Return the kind of alert that waiting work deserves, if any."""
+    if heap.wait.lasting:
+        return KINDS.get(heap.wait.lasting[0])
+    # A large rejudging or the jury's own programs may take their time.
+    is_slow = heap.oldest_of_teams is not None and not is_recent(heap.oldest_of_teams, timedelta(seconds=LONG_WAIT), now=survey.now)
+    return SLOW if is_slow else None
+
+
+def _of_heap(kind: Kind, subject: str, heap: Heap) -> Alert:
+    if not heap.wait.lasting:
+        headline = f"{subject} have been waiting for more than ten minutes."
+        return Alert(kind, headline, "Start more runners.", since=heap.oldest_of_teams)
+
+    first = heap.wait.first
+    remedy = REMEDIES.get(first.obstacle, "")
+    alert = Alert(kind, f"{subject} wait.", remedy, since=heap.oldest, cause=first.words, obstacle=first.obstacle)
+    if WAITS_FOR.get(first.obstacle) is WaitsFor.PROBLEM:
+        return replace(alert, filter="state__exact=queued")
+    if first.obstacle is Obstacle.PAUSED:
+        return replace(alert, page=FixPage.LANES, red=False)
+    return alert

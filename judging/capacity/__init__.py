@@ -1,0 +1,1 @@
+"""Which runners can judge what, and how long jobs wait."""

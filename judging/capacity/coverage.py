@@ -1,0 +1,248 @@
+"""Whether runners are there for the work that contests are about to bring, by the claim's own rule."""
+
+from collections import Counter
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from django.db import connection
+
+from config.shared.hooks import StartupHook
+from judging.capacity.fallbacks import help_with, is_helped
+from judging.capacity.waits import AWAY, Work, explain_coming, silence_limits
+from judging.capacity.why_waiting import Obstacle, without_holds
+from judging.models import Lane, VersionFacts
+from judging.models.present import HAS_TIME_LIMIT, present_version_id
+from runners.agent.errors import Unavailable
+from runners.agent.packages import icpc, standard_io
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.limits import FACTORS
+from runners.models import ONE_OF_EACH_KIND, Runner
+
+SOON = timedelta(hours=1)
+"""A contest that begins within this time needs its runners already."""
+
+WITH_LANGUAGES = frozenset({icpc.TYPE, standard_io.TYPE})
+
+_OBSTACLES = f"""
+SELECT w.lane, w.needs, judge_obstacles(w.lane, w.needs, %(silent)s, %(connected)s, {AWAY}),
+    EXISTS (SELECT FROM judge_kinds_for(w.lane, w.needs) u WHERE u.fits IN ('yes', 'unwell'))
+FROM unnest(%(lanes)s::uuid[], %(needs)s::text[]) w (lane, needs)
+"""
+# A lacking time limit or lacking tests are not the runner's fault.
+_ABLE = """
+SELECT w.lane, w.needs, ARRAY(SELECT kind FROM judge_kinds_for(w.lane, w.needs, p_any_pool => true)
+    WHERE NOT paused AND fits IN ('yes', 'no limit', 'no tests'))
+FROM unnest(%s::uuid[], %s::text[]) w (lane, needs)
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class ExpectedWork:
+    """A problem of a contest that runs or soon begins. Without `languages`, it allows all."""
+
+    contest: UUID
+    title: str
+    is_running: bool
+    problem: str
+    lane: UUID
+    languages: tuple[str, ...] = ()
+    pools: tuple[str, ...] = ()
+    is_trial: bool = False
+    is_external: bool = False
+    can_wait: bool = False
+    """It is homework or practice."""
+    start: datetime | None = None
+    end: datetime | None = None
+    """Of its part, without extra time."""
+
+    @property
+    def is_urgent(self) -> bool:
+        return not self.can_wait and not self.is_trial
+
+    def is_open(self, at: datetime) -> bool:
+        return (self.start is None or self.start <= at) and (self.end is None or at < self.end)
+
+
+EXPECTED_WORK = StartupHook[Callable[[timedelta], Iterable[ExpectedWork]]]()
+"""Each returns the work of the contests that run, or begin within that time."""
+COMING_CONTESTS = StartupHook[Callable[[], Iterable[tuple[str, list[str]]]]]()
+"""Each returns the titles and pools of the contests that begin later, the next first."""
+PATIENT_LANES = StartupHook[Callable[[set[UUID]], Iterable[UUID]]]()
+"""Each returns those of some lanes that have homework or practice. If they are only slow, that wakes nobody."""
+
+
+class Cover(NamedTuple):
+    """Why no runner would claim a `work` now; no `obstacles` if one would.
+
+    `is_offered`: an approved runner has what it needs, although it may be away, paused or unwell.
+    `lacks_limit`: the problem has no time limit. That is an obstacle only once a runner is there.
+    """
+
+    work: Work
+    obstacles: tuple[Obstacle, ...]
+    is_offered: bool
+    lacks_limit: bool = False
+
+
+class Sample(NamedTuple):
+    """A job without a language that stands for all problems with the same demands."""
+
+    work: Work
+    has_languages: bool
+    lacks_limit: bool
+    in_any_pool: Work
+    """Stands for those of all pools."""
+
+
+Covers = dict[tuple[ExpectedWork, str], Cover]
+"""By problem and language. The empty language stands for the problem as a whole."""
+
+
+def expected_work(within: timedelta = SOON) -> list[ExpectedWork]:
+    return [work for find in EXPECTED_WORK for work in find(within)]
+
+
+def covers_of(expected: Collection[ExpectedWork], samples: Mapping[UUID, Sample] | None = None) -> Covers:
+    """Ask about each problem, and about each language of those that a runner would take."""
+    if not expected:
+        return {}
+    samples = samples or samples_of({work.lane for work in expected})
+    problems = [work for work in expected if work.lane in samples]
+    found = ask(samples[work.lane].work for work in problems)
+    covers: Covers = {}
+    for work in problems:
+        sample = samples[work.lane]
+        covers[work, ""] = found[sample.work]._replace(lacks_limit=sample.lacks_limit)
+
+    declared = _declared_languages()
+    asked = {}
+    for work in problems:
+        sample = samples[work.lane]
+        if sample.has_languages and not covers[work, ""].obstacles:
+            for language in work.languages or declared:
+                asked[work, language] = Work(sample.work.lane, sample.work.needs + language)
+    found = ask(asked.values())
+    return covers | {subject: found[work] for subject, work in asked.items()}
+
+
+def ask(works: Iterable[Work]) -> dict[Work, Cover]:
+    """Return the cover of each. One query for any number, and none for none."""
+    asked = set(works)
+    if not asked:
+        return {}
+    values: dict[str, Any] = {"lanes": [work.lane for work in asked], "needs": [work.needs for work in asked]}
+    with connection.cursor() as cursor:
+        cursor.execute(_OBSTACLES, {**values, **silence_limits()})
+        rows = cursor.fetchall()
+    covers = {}
+    for lane, needs, causes, is_offered in rows:
+        work = Work(lane, needs)
+        covers[work] = Cover(work, without_holds(causes), is_offered)
+    return covers
+
+
+class Readiness(NamedTuple):
+    """Who would judge a lane's next submission. The fallback is asked only if the pool's own runners cannot."""
+
+    connected: int
+    at_zero: int
+    is_helped: bool = False
+
+    @property
+    def has_own_runner(self) -> bool:
+        return bool(self.connected or self.at_zero)
+
+
+def readiness_of(lanes: Collection[UUID]) -> dict[UUID, Readiness]:
+    """Return it for each lane that has a version. A lacking time limit or lacking tests are not the runners' fault."""
+    samples = samples_of(lanes)
+    found = {}
+    for work, wait in explain_coming(sample.work for sample in samples.values()).items():
+        counts: Counter[str] = Counter()
+        for candidate in wait.candidates:
+            if candidate.is_able or candidate.fits in {"no limit", "no tests"}:
+                counts.update(dict.fromkeys(candidate.counted, len(candidate.ids)))
+        found[work] = Readiness(counts["connected"], counts["at_zero"])
+    lacking = [work for work, readiness in found.items() if not readiness.has_own_runner]
+    for (lane, needs), helps in help_with(lacking, for_next=True).items():
+        found[Work(lane, needs)] = Readiness(0, 0, is_helped(helps))
+    return {lane: found[sample.work] for lane, sample in samples.items() if sample.work in found}
+
+
+def able_kinds(
+    expected: Collection[ExpectedWork],
+    samples: Mapping[UUID, Sample] | None = None,
+) -> dict[ExpectedWork, set[UUID]]:
+    """Return the kinds of runners, of any pool, that could judge each in one of its languages."""
+    if not expected:
+        return {}
+    samples = samples or samples_of({work.lane for work in expected})
+    asked = {}
+    for work in expected:
+        if sample := samples.get(work.lane):
+            names = work.languages if sample.has_languages else ()
+            lane, needs = sample.in_any_pool
+            asked[work] = [Work(lane, needs + name) for name in names or [""]]
+    kinds = kinds_for({work for works in asked.values() for work in works})
+    return {one: {kind for work in works for kind in kinds[work]} for one, works in asked.items()}
+
+
+def kinds_for(works: Collection[Work]) -> dict[Work, list[UUID]]:
+    """Return the kinds of runners, of any pool, that could judge each."""
+    with connection.cursor() as cursor:
+        cursor.execute(_ABLE, [[work.lane for work in works], [work.needs for work in works]])
+        return {Work(lane, needs): found for lane, needs, found in cursor.fetchall()}
+
+
+def samples_of(lanes: Collection[UUID]) -> dict[UUID, Sample]:
+    """Return a sample for each lane that has a version. A school's thousand problems need few."""
+    found = Lane.objects.filter(id__in=lanes).annotate(present=present_version_id(), has_limit=HAS_TIME_LIMIT)
+    columns = (
+        "id",
+        "present",
+        "problem_type",
+        "external",
+        "pools",
+        "paused_at",
+        "config",
+        "has_limit",
+        "problem__max_deliveries",
+        "is_trial",
+    )
+    rows = list(found.exclude(present=None).order_by("id").values_list(*columns))
+    facts = VersionFacts.objects.filter(version__in=[row[1] for row in rows])
+    demands = {
+        version: (tuple(features or ()), needs_limit)
+        for version, features, needs_limit in facts.values_list("version", "features", "needs_time_limit")
+    }
+    withdrawn = Runner.objects.filter(ONE_OF_EACH_KIND).exclude(withdrawn=[]).values_list("withdrawn", flat=True)
+    withheld = {name for names in withdrawn for name in names}
+    alike: dict[tuple[object, ...], Sample] = {}
+    first: dict[tuple[object, ...], Work] = {}
+    samples = {}
+    for lane, version, problem_type, external, pools, paused_at, config, has_limit, leases, is_trial in rows:
+        features, needs_limit = demands.get(version, ((), False))
+        lacks_limit = needs_limit and not has_limit
+        # A version that a runner withholds stands only for itself.
+        own = version if str(version) in withheld else None
+        kind = (problem_type, external, paused_at is None, features, lacks_limit, FACTORS in config, leases == 1, is_trial, own)
+        if (kind, *pools) not in alike:
+            work = Work(lane, f"{version} ")
+            has_languages = problem_type in WITH_LANGUAGES
+            alike[kind, *pools] = Sample(work, has_languages, bool(lacks_limit), first.setdefault(kind, work))
+        samples[lane] = alike[kind, *pools]
+    return samples
+
+
+def _declared_languages() -> list[str]:
+    """Return the ids of the languages that any approved runner has."""
+    approved = Runner.objects.filter(ONE_OF_EACH_KIND).order_by()
+    lists = approved.values_list("languages", flat=True).distinct()
+    names = {name for listed in lists for name in listed or ()}
+    try:
+        return [language.id for language in languages() if language.id in names]
+    except Unavailable:
+        return []

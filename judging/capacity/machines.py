@@ -1,0 +1,164 @@
+"""Compare the runners' machines, because a verdict can depend on their compilers and speed."""
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from datetime import datetime, timedelta
+from typing import NamedTuple
+from uuid import UUID
+
+from django.conf import settings
+from django.db.models import F, Q, QuerySet
+
+from config.shared.database import Clock
+from judging.rules.judge_code import short_digest
+from judging.text import listed
+from runners.abilities import machine_document
+from runners.agent.problem_types import IMAGE_TYPE, PROBLEM_TYPES
+from runners.agent.rules.languages import LIBRARIES
+from runners.models import Pool, Runner, RunnerState, pools_of, serves
+
+LATELY = timedelta(minutes=30)
+"""A runner that has been silent for longer was probably switched off on purpose."""
+UNEQUAL_SPEED = 1.5
+"""The slowest runner of a pool may need less than this many times the time of the fastest."""
+
+
+class Machine(NamedTuple):
+    name: str
+    versions: dict[str, str]
+    speed_ms: float | None
+    pools: Sequence[str] = ()
+    judges: object = None
+
+
+def unpaused_runners() -> QuerySet[Runner]:
+    """Leave out those that an operator has paused or revoked, and so has dealt with."""
+    return Runner.objects.filter(state=RunnerState.APPROVED, paused_at=None).order_by("name", "id")
+
+
+def machines_of(runners: QuerySet[Runner]) -> Iterator[Machine]:
+    declared = runners.exclude(versions={}, speed_ms=None)
+    # Of a kind, a sentence can name only the first, the fastest and the slowest.
+    is_named = Q()
+    for order in (["name"], ["speed_ms", "name"], [F("speed_ms").desc(nulls_last=True), "-name"]):
+        is_named |= Q(id__in=declared.order_by("kind", *order).distinct("kind").values("id"))
+    rows = Runner.objects.filter(is_named).order_by("name", "id").values_list("name", "tags", "versions", "speed_ms", "machine")
+    for name, tags, versions, speed_ms, machine in rows:
+        arch = machine_document(machine).get("arch")
+        if arch and isinstance(arch, str) and arch.isprintable():
+            # It is compared like a compiler's version.
+            versions["arch"] = f"the architecture {arch:.32}"
+        yield Machine(name, versions, speed_ms, pools_of(tags), machine_document(machine).get("judges"))
+
+
+def differences_of(machines: Sequence[Machine]) -> list[str]:
+    return [*_unequal_versions(machines), *_unequal_libraries(machines), *_unequal_speeds(machines)]
+
+
+def unequal_with(pool: str, joining: Sequence[UUID | str], now: datetime) -> str:
+    """Return a warning if these runners or fleets differ from those that the pool has lately had."""
+    lately = unpaused_runners().filter(last_seen_at__gt=now - LATELY)
+    own = list(machines_of(lately.filter(serves(pool))))
+    machines = [*own, *machines_of(lately.filter(Q(id__in=joining) | Q(fleet__in=joining)))]
+    known = differences_of(own)
+    new = [sentence for sentence in differences_of(machines) if sentence not in known]
+    new += _unequal_judges(machines)
+    return f"With the added runners, the pool would be unequal: {new[0]}" if new else ""
+
+
+def unequal_to_fallback(pool: Pool, fallback: str | None, *, members: Q | None = None) -> list[str]:
+    """Return warnings if a new fallback may give other verdicts than the pool, by their last known machines.
+
+    `members` are those of a pool that is still to be made.
+    """
+    if fallback is None or fallback == pool.fallback_name:
+        return []
+    warnings = []
+    machines: list[Machine] = []
+    for name, condition in ((pool.name, members or serves(pool.name)), (fallback, serves(fallback))):
+        runners = Runner.objects.filter(condition, state=RunnerState.APPROVED)
+        if unknown := listed(runners.filter(versions={}).order_by("name").values_list("name", flat=True)):
+            warnings.append(f"The compilers of {unknown} are not known, so a verdict may depend on the pool.")
+        elif not runners.exists():
+            warnings.append(f"{name} has no approved runner, so its machines cannot be compared.")
+        machines += machines_of(runners)
+    if differences := [*differences_of(machines), *_unequal_judges(machines)]:
+        warnings.append(f"The machines differ, so a verdict can depend on the runner: {' '.join(differences)}")
+    return warnings
+
+
+def _unequal_judges(machines: Sequence[Machine]) -> list[str]:
+    judges = {repr(machine.judges) for machine in machines if machine.judges}
+    return ["Their judges differ."] if len(judges) > 1 else []
+
+
+def _unequal_versions(machines: Sequence[Machine]) -> list[str]:
+    holders: dict[str, dict[str, str]] = defaultdict(dict)
+    for machine in machines:
+        for language, version in machine.versions.items():
+            if not language.endswith(LIBRARIES):
+                holders[language].setdefault(version, machine.name)
+    sentences = []
+    for names in holders.values():
+        if len(names) > 1:
+            having = [f"{name} has {version}" for version, name in names.items()]
+            sentences.append(f"{listed(having)}.")
+    # The standards of C++ share one compiler.
+    return list(dict.fromkeys(sentences))
+
+
+def _unequal_libraries(machines: Sequence[Machine]) -> list[str]:
+    """Name what only some runners have. One that declares no list, as an older one, is left out."""
+    lists: dict[str, dict[frozenset[str], str]] = defaultdict(dict)
+    for machine in machines:
+        for key, text in machine.versions.items():
+            if key.endswith(LIBRARIES):
+                libraries = frozenset(text.split(", ")) - {""}
+                lists[key.removesuffix(LIBRARIES)].setdefault(libraries, machine.name)
+    sentences = []
+    for language, holders in sorted(lists.items()):
+        everything = frozenset().union(*holders)
+        for libraries, name in holders.items():
+            if lacking := sorted(everything - libraries):
+                sentences.append(f"In {language}, {name} lacks {listed(lacking)}.")
+    return sentences
+
+
+def _unequal_speeds(machines: Sequence[Machine]) -> list[str]:
+    measured = sorted((machine.speed_ms, machine.name) for machine in machines if machine.speed_ms)
+    if not measured:
+        return []
+    (least_ms, fastest), (most_ms, slowest) = measured[0], measured[-1]
+    if most_ms < UNEQUAL_SPEED * least_ms:
+        return []
+    return [f"{slowest} needs {most_ms / least_ms:.1f} times as long as {fastest}."]
+
+
+class DeclaredJudge(NamedTuple):
+    runner_name: str
+    pools: frozenset[str]
+    digest: str
+
+
+def declared_judges() -> dict[str, list[DeclaredJudge]]:
+    """Return them by problem type. A runner without a digest is left out."""
+    runners = Runner.objects.filter(
+        state=RunnerState.APPROVED,
+        paused_at=None,
+        last_seen_at__gt=Clock() - settings.LIMITS.connected_within,
+    ).exclude(problem_types__contained_by=[*PROBLEM_TYPES, IMAGE_TYPE])
+    one_of_each_kind = runners.order_by("kind", "-name").distinct("kind").values("id")
+    rows = Runner.objects.filter(id__in=one_of_each_kind).order_by("name").values_list("name", "tags", "problem_types", "machine")
+    found = defaultdict(list)
+    for name, tags, problem_types, machine in rows:
+        digests = machine_document(machine).get("judges")
+        if not isinstance(digests, dict):
+            continue
+        for problem_type in problem_types:
+            if digest := short_digest(digests.get(problem_type)):
+                found[problem_type].append(DeclaredJudge(name, frozenset(pools_of(tags)), digest))
+    return found
+
+
+def digests_in(pools: Sequence[str], judges: Iterable[DeclaredJudge]) -> set[str]:
+    return {judge.digest for judge in judges if not judge.pools.isdisjoint(pools)}

@@ -1,0 +1,139 @@
+"""Tell how long a job still waits: its place in the queue and an estimate from the latest verdicts, or why no runner can claim it."""
+
+import math
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Any
+from uuid import UUID
+
+from django.db import connection
+
+from judging.capacity.fallbacks import help_with_jobs, is_helped
+from judging.capacity.queries import PRIVATE_LANES
+from judging.capacity.waits import silence_limits
+from judging.capacity.why_waiting import ABOUT_RUNNERS, STEPPED_OVER, Obstacle
+from judging.models import Job
+from judging.rules.states import Priority
+
+MOST_AHEAD = 1000
+"""So many jobs are counted before one: each count costs the database a few of its pages a job."""
+
+LATEST_VERDICTS = 100
+LATELY_SECONDS = 120
+
+# How fast the lanes in `rivals` are served. The jury's long jobs give way, so they are no measure of that.
+# Runners that also serve other pools come and go, so at least as many count as were at work lately, on average.
+PACE = f"""
+held AS (
+    SELECT j.claimed_at, j.priority <> {Priority.JURY:d} AS is_of_team FROM judging_job j
+    WHERE j.state = 'running' AND j.lane_id IN (SELECT id FROM rivals)
+), latest AS (
+    SELECT d.claimed_at, d.ended_at FROM (
+        SELECT j.id, j.fence FROM judging_job j
+        WHERE j.finished_at > (SELECT judge_now()) - interval '1 hour' AND j.state = 'completed'
+            -- IS TRUE makes the planner hash the lanes. It would otherwise read them again for each job.
+            AND (j.lane_id IN (SELECT id FROM rivals)) IS TRUE
+            AND j.priority <> {Priority.JURY:d} AND j.lane_id NOT IN ({PRIVATE_LANES})
+        ORDER BY j.finished_at DESC LIMIT {LATEST_VERDICTS}) j,
+        LATERAL (SELECT claimed_at, ended_at FROM judging_delivery WHERE job_id = j.id AND fence = j.fence OFFSET 0) d
+), lately AS (
+    SELECT extract(epoch FROM sum(ended_at - greatest(claimed_at, since)))::float / {LATELY_SECONDS} AS runners
+    FROM (SELECT judge_now() - interval '{LATELY_SECONDS} seconds' AS since OFFSET 0) s,
+        (TABLE latest UNION ALL SELECT claimed_at, (SELECT judge_now()) FROM held WHERE is_of_team) leases
+    WHERE ended_at > since
+), pace AS (
+    SELECT coalesce(extract(epoch FROM avg(ended_at - claimed_at)), 0)::float AS took, count(*) AS verdicts, greatest(
+        (SELECT greatest(count(*) FILTER (WHERE is_of_team), least(count(*), 1)) FROM held),
+        (SELECT greatest(runners, 1) FROM lately WHERE runners > 0)) AS runners
+    FROM latest
+)"""
+
+# What competes for the same runners: lanes that have a pool in common. Of each thread only its next job is counted, which the
+# index of claims has in order. While the whole line stands still, the jobs with the same obstacles will go first.
+_PLACE = f"""
+WITH own AS MATERIALIZED (
+    SELECT judge_obstacles_of(%(job)s, %(silent)s, %(connected)s) AS causes
+), rivals AS MATERIALIZED (
+    SELECT o.id, o.active, NOT o.pools <@ mine.pools AS has_other_pools FROM judging_lane o, judging_lane mine
+    WHERE mine.id = %(lane)s AND o.external = mine.external AND o.pools && mine.pools AND (o.paused_at IS NULL OR o.id = mine.id)
+        AND (NOT %(confined)s OR o.pools <@ mine.pools)
+), earlier AS MATERIALIZED (
+    SELECT r.id AS lane, w.needs FROM rivals r, judge_waiting_needs(r.id) w
+    WHERE r.active AND (w.priority, w.place) < (%(priority)s, %(place)s)
+), blocked AS MATERIALIZED (
+    SELECT e.lane, e.needs FROM earlier e, own WHERE NOT judge_obstacles(e.lane, e.needs, %(silent)s, %(connected)s) <@ own.causes
+), ahead AS (
+    SELECT count(*) AS jobs FROM (
+        SELECT 1 FROM judging_thread t WHERE t.claimable AND (t.head_priority, t.head_place) < (%(priority)s, %(place)s)
+            AND t.lane_id IN (SELECT id FROM rivals) AND (t.lane_id, t.head_needs) NOT IN (SELECT lane, needs FROM blocked)
+        LIMIT {MOST_AHEAD}) t
+), {PACE}
+SELECT own.causes, ahead.jobs, pace.runners, pace.took, (SELECT bool_or(has_other_pools) FROM rivals) FROM own, ahead, pace
+"""
+_OBSTACLES = "SELECT job, judge_obstacles_of(job, %(silent)s, %(connected)s) FROM unnest(%(jobs)s::uuid[]) job"
+
+
+@dataclass(frozen=True, slots=True)
+class Waiting:
+    """A job's place in the queue, where 1 is judged next, and the seconds until its verdict.
+
+    With an `obstacle` no runner can claim it now, and there is no estimate. If claims step over it, it has no place either.
+    A job that only a fallback will take has none of the three.
+    """
+
+    place: int | None
+    seconds: int | None
+    obstacle: Obstacle | None = None
+
+
+def waiting(job: Job) -> Waiting:
+    """Return the place of a queued job as of now: urgent jobs can still overtake it, and others may be withdrawn."""
+    found, has_other_pools = _among_rivals(job, confined=False)
+    if found.seconds and has_other_pools:
+        # The runners of a rival's other pools do nothing for the work that is confined to this job's.
+        confined, _ = _among_rivals(job, confined=True)
+        return Waiting(found.place, max(found.seconds, confined.seconds or 0))
+    return found
+
+
+def _among_rivals(job: Job, *, confined: bool) -> tuple[Waiting, bool]:
+    values: dict[str, Any] = {"job": job.id, "lane": job.lane_id, "priority": job.priority, "place": job.place}
+    with connection.cursor() as cursor:
+        cursor.execute(_PLACE, {**values, **silence_limits(), "confined": confined})
+        causes, ahead, runners, took, has_other_pools = cursor.fetchone()
+    if causes and _left_to_fallback({job.id: causes}):
+        return Waiting(None, None), has_other_pools
+    if causes:
+        place = ahead + 1 if STEPPED_OVER.isdisjoint(causes) else None
+        return Waiting(place, None, Obstacle(causes[0])), has_other_pools
+    rounds = 1 + ahead / runners if runners else 0
+    return Waiting(ahead + 1, math.ceil(rounds * took) if rounds and took else None), has_other_pools
+
+
+def _left_to_fallback(stopped: dict[UUID, list[str]]) -> set[UUID]:
+    """Return those of some jobs with obstacles that a fallback will take."""
+    lacking_runners = [job for job, causes in stopped.items() if ABOUT_RUNNERS.issuperset(causes)]
+    return {job for job, helps in help_with_jobs(lacking_runners).items() if is_helped(helps)}
+
+
+def obstacles_of(jobs: list[UUID]) -> dict[UUID, list[str]]:
+    """Return the obstacles of those waiting jobs that no runner can claim."""
+    with connection.cursor() as cursor:
+        cursor.execute(_OBSTACLES, {"jobs": jobs, **silence_limits()})
+        return {job: causes for job, causes in cursor.fetchall() if causes}
+
+
+def waiting_of(jobs: Iterable[Job]) -> dict[UUID, Waiting]:
+    """Return the obstacle of each of a team's queued jobs that has one, and the place of the first of the others.
+
+    Each place costs a query, and a team can have a hundred submissions that wait. All obstacles cost one.
+    """
+    in_order = sorted(jobs, key=lambda job: (job.priority, job.place))
+    if not in_order:
+        return {}
+    stopped = obstacles_of([job.id for job in in_order])
+    helped = _left_to_fallback(stopped)
+    found = {job: Waiting(None, None, None if job in helped else Obstacle(causes[0])) for job, causes in stopped.items()}
+    if first := next((job for job in in_order if job.id not in found), None):
+        found[first.id] = waiting(first)
+    return found

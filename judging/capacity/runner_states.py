@@ -1,0 +1,127 @@
+"""The one state of a runner or a fleet, as its row shows it."""
+
+import re
+from collections.abc import Iterable, Sequence
+from typing import Any, NamedTuple
+
+from judging.capacity.queries import RunnerGroup, answers, has_gone, has_stopped_asking
+from judging.capacity.why_waiting import language_title
+from judging.models import Job
+from judging.models.submissions import PRIVATE_WORK
+from judging.rules.states import JobState
+from judging.text import listed, many, roughly
+from runners.models import RunnerState
+
+ABSENT = ("away", "paused", "unwell")
+STATUSES = ("busy", "idle", *ABSENT)
+
+
+class State(NamedTuple):
+    """`tone` is the badge's colour. `detail` is a line below it."""
+
+    words: str
+    tone: str
+    detail: str = ""
+
+
+def state_of(runner: Any) -> State:
+    """Return the first that holds of a runner that was read `with_contact`."""
+    if runner.state == RunnerState.PENDING:
+        detail = "" if answers(runner) else "It has stopped asking."
+        return State("waiting for approval", "warn", detail)
+    if runner.state == RunnerState.REVOKED:
+        return State("revoked", "off")
+    if runner.paused_at is not None:
+        words = "paused, still judging" if still_judges(runner) else "paused"
+        return State(words, "warn", runner.paused_reason)
+    if runner.is_fleet:
+        return _of_fleet(runner)
+    if not answers(runner):
+        return _of_silent(runner)
+    return _of_answering(runner)
+
+
+def still_judges(runner: Any) -> bool:
+    return runner.granted is not None and answers(runner)
+
+
+def _of_fleet(fleet: Any) -> State:
+    if answers(fleet):
+        return State(many(fleet.members_answering, "member"), "good")
+    if fleet.member_due_at is None:
+        return State("at zero", "off")
+    if fleet.can_start(fleet.now):
+        return State("starting", "busy")
+    return State("no member starts", "bad")
+
+
+def _of_silent(runner: Any) -> State:
+    if runner.last_seen_at is None:
+        return State("away", "off", "It has never called.")
+    return State(f"away {roughly((runner.now - runner.last_seen_at).total_seconds())}", "bad")
+
+
+def _of_answering(runner: Any) -> State:
+    if runner.why_unwell:
+        return State("unwell", "bad", runner.why_unwell)
+    detail = ""
+    if runner.broken_languages:
+        detail = f"Cannot judge {listed(map(language_title, runner.broken_languages))}."
+    if runner.granted is None:
+        return State("idle", "good", detail)
+    return State("busy", "busy", detail)
+
+
+def status_of(runner: Any) -> str:
+    """Return one of STATUSES for an approved runner. A fleet that can take work is idle: its members hold the jobs."""
+    if runner.state != RunnerState.APPROVED:
+        return runner.state
+    if runner.paused_at is not None:
+        return "paused"
+    if not answers(runner) and not runner.can_start(runner.now):
+        return "away"
+    if runner.why_unwell:
+        return "unwell"
+    return "idle" if runner.granted is None else "busy"
+
+
+def present(groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:
+    """Leave out the runners that were replaced, and the pending keys that no longer call."""
+    return [group for group in groups if not has_gone(group.sample) and not has_stopped_asking(group.sample)]
+
+
+def working(groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:
+    """Keep the runners that take jobs. A fleet's members do so for it."""
+    machines = [group for group in groups if not group.sample.is_fleet]
+    return [group for group in machines if status_of(group.sample) in {"busy", "idle"}]
+
+
+def helpers_in(fallback: str, groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:
+    """Return the runners and fleets that may help, whether they answer or not."""
+    members = [group for group in groups if fallback in group.sample.pools and group.sample.state == RunnerState.APPROVED]
+    return [group for group in members if group.sample.paused_at is None and not group.sample.lacks_sandbox]
+
+
+def ready_helpers(fallback: str, groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:
+    """Return those of `helpers_in` that take jobs now, or will start a member."""
+    return [group for group in helpers_in(fallback, groups) if status_of(group.sample) in {"busy", "idle"}]
+
+
+def by_name(groups: Iterable[RunnerGroup]) -> dict[str, Any]:
+    """Return each runner's id with its group's sample. As with BY_NAME, hall-2 comes before hall-10."""
+    runners = []
+    for group in groups:
+        for key, name in zip(group.ids, group.names, strict=True):
+            padded = re.sub(r"\d+", lambda number: number[0].zfill(10), name.lower())
+            runners.append((padded, key, group.sample))
+    return {key: sample for _, key, sample in sorted(runners)}
+
+
+def add_jobs(runners: Sequence[Any]) -> None:
+    """Give each runner the name and age of the oldest `job` that it holds."""
+    by_id = {runner.id: runner for runner in runners}
+    held = Job.objects.filter(state=JobState.RUNNING, runner__in=by_id).order_by("-claimed_at")
+    for holder, number, kind, claimed_at in held.values_list("runner", "submission__number", "lane__problem_type", "claimed_at"):
+        name = PRIVATE_WORK.get(kind, f"s{number}")
+        runner = by_id[holder]
+        runner.job = f"{name} · {roughly((runner.now - claimed_at).total_seconds())}"

@@ -1,0 +1,96 @@
+"""The facts that several sources of alerts share. Each is read once, when it is first used."""
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+from datetime import datetime
+from functools import cached_property
+from typing import Any, TypeVar
+from uuid import UUID
+
+from config.shared.database import database_now
+from judging.capacity import queries, waits
+from judging.capacity.backlogs import Backlog, backlogs
+from judging.capacity.coverage import PATIENT_LANES, Covers, ExpectedWork, Sample, covers_of, expected_work, samples_of
+from judging.models import Delivery, Incident, Installation, Job
+from judging.queue.fallbacks import fallback_names
+
+T = TypeVar("T")
+
+
+@dataclass
+class Survey:
+    now: datetime = field(default_factory=database_now)
+    has_storage: bool = True
+    """False once the file storage has failed. Reading from it could then hang."""
+    has_room: bool = True
+    """False once the database was found to be full."""
+    _samples: dict[UUID, Sample] = field(default_factory=dict)
+    _answers: dict[object, Any] = field(default_factory=dict)
+
+    def once(self, read: Callable[["Survey"], T]) -> T:
+        """Keep a fact whose module stands above this one."""
+        if read not in self._answers:
+            self._answers[read] = read(self)
+        answer: T = self._answers[read]
+        return answer
+
+    @cached_property
+    def installation(self) -> Installation:
+        return Installation.read()
+
+    @cached_property
+    def incidents(self) -> dict[str, Incident]:
+        return Incident.objects.in_bulk()
+
+    @cached_property
+    def expected(self) -> Sequence[ExpectedWork]:
+        return expected_work()
+
+    @cached_property
+    def fallbacks(self) -> dict[str, str]:
+        return fallback_names()
+
+    def without_idle_trials(self, works: Sequence[ExpectedWork]) -> list[ExpectedWork]:
+        """A trial run, such as the example, needs no runner while nothing of it waits."""
+        trials = {work.lane: work.contest for work in works if work.is_trial}
+        waiting = {trials.get(heap.lane) for heap in self.heaps} if trials else set()
+        return [work for work in works if not work.is_trial or work.contest in waiting]
+
+    def samples_of(self, lanes: set[UUID]) -> dict[UUID, Sample]:
+        """Read them again only for other lanes."""
+        if not lanes <= self._samples.keys():
+            self._samples = samples_of(lanes)
+        return self._samples
+
+    @cached_property
+    def covers(self) -> Covers:
+        return covers_of(self.expected, self.samples_of({work.lane for work in self.expected}))
+
+    @cached_property
+    def heaps(self) -> Sequence[waits.Heap]:
+        return waits.heaps(read_groups=lambda: self.groups)
+
+    @cached_property
+    def patient_lanes(self) -> set[UUID]:
+        waiting = {heap.lane for heap in self.heaps}
+        waiting.update(*(backlog.estimate.lanes for backlog in self.backlogs.values() if backlog.estimate))
+        return {lane for find in PATIENT_LANES for lane in find(waiting)}
+
+    @cached_property
+    def running(self) -> Sequence[Job]:
+        return queries.running()
+
+    @cached_property
+    def quiet_leases(self) -> Sequence[Delivery]:
+        has_old = any(job.claimed_at and job.claimed_at < self.now - queries.QUIET for job in self.running)
+        if not has_old and len(self.running) < queries.RUNNING_CAP:
+            return []
+        return queries.quiet_leases(self.now)
+
+    @cached_property
+    def groups(self) -> Sequence[queries.RunnerGroup]:
+        return queries.runner_groups()
+
+    @cached_property
+    def backlogs(self) -> dict[str, Backlog]:
+        return backlogs(self.now, lambda: self.groups)

@@ -1,0 +1,289 @@
+"""Why waiting work is not being judged: the answer of judging/sql/obstacles.sql, with the runners that it is about."""
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from django.conf import settings
+from django.db import connection
+
+from judging.capacity.fallbacks import BOTH_ENDS, fallback_words, help_with_jobs
+from judging.capacity.queries import DEPTH_CAP, RunnerGroup, counted_as, has_stopped_asking, runner_groups
+from judging.capacity.why_waiting import LACK_OF_RUNNERS, NO_TESTS_YET, Candidate, Need, Obstacle, Strength, Wait, Why, without_holds
+from judging.models import ItemState, Job, Rejudging, RejudgingState
+from judging.models.present import lanes_without_tests
+from judging.rules.states import JobState, Priority
+from runners.agent.packages.features import TESTS_TO_GENERATE
+
+KINDS_CAP = 100
+MOST_HEAPS = 1000
+MOST_ASKED = 100
+ReadGroups = Callable[[], Sequence[RunnerGroup]]
+
+AWAY = "ARRAY(SELECT kind FROM judge_kinds() WHERE NOT judge_kind_answers(kind, 0, %(silent)s, %(connected)s))"
+"""The last argument of judge_obstacles. PostgreSQL computes it once for a statement."""
+
+_EXPLAIN = f"""
+SELECT w.lane, w.needs, l.problem_type, l.external, l.pools,
+    f.features::text[] || CASE WHEN strpos(l.config, '"contestTimeFactors"') > 0 THEN ARRAY['time-factors'] END,
+    judge_obstacles(w.lane, w.needs, %(silent)s, %(connected)s, {AWAY}),
+    (SELECT coalesce(json_object_agg(k.kind, k.fits), '{{}}')
+        FROM unnest(ARRAY['approved', 'pendingApproval']) state, judge_kinds_for(w.lane, w.needs, state) k),
+    judge_least_room(w.lane, w.needs)
+FROM unnest(%(lanes)s::uuid[], %(needs)s::text[]) w (lane, needs) JOIN judging_lane l ON l.id = w.lane
+LEFT JOIN judging_versionfacts f ON f.version_id = nullif(left(w.needs, 36), '')::uuid
+"""
+_NEEDS = "SELECT id, judge_needs(id) FROM unnest(%s::uuid[]) id"
+# The index is walked for at most a thousand heads of each heap, so that a flood in one lane costs no more.
+# BETWEEN makes the planner take the right index, as in claim.sql.
+_HEAPS = f"""
+SELECT l.id, w.needs, h.depth, h.oldest, h.oldest_of_teams FROM judging_lane l, judge_waiting_needs(l.id) w, LATERAL (
+    SELECT count(*) AS depth, min(o.head_created_at) AS oldest,
+        min(o.head_created_at) FILTER (WHERE o.head_priority < {Priority.REJUDGE:d}) AS oldest_of_teams FROM (
+        SELECT t.head_created_at, t.head_priority FROM judging_thread t
+        WHERE t.lane_id = l.id AND t.claimable AND t.head_needs BETWEEN w.needs AND w.needs
+        ORDER BY t.head_needs, t.head_priority, t.head_place, t.head LIMIT {DEPTH_CAP} + 1) o) h
+WHERE l.active AND (%(lanes)s::uuid[] IS NULL OR l.id = ANY (%(lanes)s::uuid[]))
+ORDER BY h.oldest LIMIT {MOST_HEAPS}
+"""
+# A fallback takes only some classes. The first and the last waiting job stand for all.
+_TAKEN_BY = f"""
+SELECT w.lane, w.needs, bool_and(taken.is_taken)
+FROM unnest(%(lanes)s::uuid[], %(needs)s::text[]) w (lane, needs) JOIN judging_lane l ON l.id = w.lane,
+    LATERAL ({BOTH_ENDS}) ends JOIN judging_job j ON j.id = ends.head,
+    LATERAL (SELECT EXISTS (
+        SELECT FROM judge_runners_for(w.lane, w.needs)
+            WHERE id = ANY (%(runners)s::uuid[]) AND NOT paused AND fits = 'yes'
+        UNION ALL
+        SELECT FROM judge_helpers_for(w.lane, w.needs)
+            WHERE id = ANY (%(runners)s::uuid[]) AND NOT paused AND fits = 'yes'
+                AND judge_kept_from_fallback(l.problem_type, j.priority, j.cap) = '') AS is_taken) taken
+GROUP BY w.lane, w.needs HAVING bool_or(taken.is_taken)
+"""
+LANGUAGE_AT = 37
+"""In the needs, the language follows a version's id and one more character."""
+
+
+class Work(NamedTuple):
+    """The jobs of a lane that have the same needs (judging/sql/needs.sql). All of them wait for the same reason."""
+
+    lane: UUID
+    needs: str
+
+    @property
+    def language(self) -> str:
+        without_room, _, _ = self.needs.partition("MIB")
+        return without_room[LANGUAGE_AT:]
+
+    @property
+    def needs_room(self) -> bool:
+        return "MIB" in self.needs
+
+
+@dataclass(frozen=True, slots=True)
+class Heap:
+    """The next jobs of threads that are one `Work`: how many, since when the oldest waits, and why. A `depth` past DEPTH_CAP means more.
+
+    `oldest_of_teams` leaves out rejudgings and the jury's own programs.
+    """
+
+    lane: UUID
+    depth: int
+    oldest: datetime
+    wait: Wait
+    oldest_of_teams: datetime | None = None
+    needs: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Kind:
+    """Waiting work of one kind that waits for one reason: how much (`more`: at least that), and since when the oldest waits."""
+
+    wait: Wait
+    depth: int
+    more: bool
+    oldest: datetime
+
+    @property
+    def need(self) -> Need:
+        return self.wait.need
+
+    @property
+    def paused(self) -> bool:
+        return Obstacle.PAUSED in self.wait.lasting
+
+
+class _Answer(NamedTuple):
+    """A row of _EXPLAIN. `fits` is by the kind of runner."""
+
+    lane: UUID
+    needs: str
+    problem_type: str
+    external: bool
+    pools: list[str]
+    features: list[str] | None
+    causes: list[str]
+    fits: dict[str, str]
+    least_room: int
+
+
+def silence_limits() -> dict[str, Any]:
+    """Return the parameters by which the SQL functions tell whether a runner answers."""
+    return {"silent": settings.LIMITS.silent_after, "connected": settings.LIMITS.connected_within}
+
+
+def explain(works: Iterable[Work], read_groups: ReadGroups = runner_groups) -> dict[Work, Wait]:
+    """Return why each would wait now. Two queries for any number, and none for none."""
+    asked = list(set(works))
+    if not asked:
+        return {}
+    values: dict[str, Any] = {"lanes": [work.lane for work in asked], "needs": [work.needs for work in asked]}
+    with connection.cursor() as cursor:
+        cursor.execute(_EXPLAIN, values | silence_limits())
+        answers = [_Answer(*row) for row in cursor.fetchall()]
+    groups = read_groups()
+    return {Work(answer.lane, answer.needs): _wait_of(answer, groups) for answer in answers}
+
+
+def explain_coming(works: Iterable[Work], read_groups: ReadGroups = runner_groups) -> dict[Work, Wait]:
+    """Do what `explain` does, for submissions that nobody has sent yet. A hold says nothing about their runners."""
+    waits = explain(works, read_groups)
+    return {work: replace(wait, lasting=without_holds(wait.lasting)) for work, wait in waits.items()}
+
+
+def _wait_of(answer: _Answer, groups: Sequence[RunnerGroup]) -> Wait:
+    work = Work(answer.lane, answer.needs)
+    candidates = tuple(_candidates(answer, groups))
+    able: Counter[str] = Counter()
+    for candidate in candidates:
+        if candidate.is_able:
+            able.update(dict.fromkeys(candidate.counted, len(candidate.ids)))
+    return Wait(
+        lasting=tuple(map(Obstacle, answer.causes)),
+        need=Need(answer.problem_type, answer.external, frozenset(answer.pools)),
+        language=work.language,
+        needs_room=work.needs_room,
+        candidates=candidates,
+        able=Strength(**able),
+    )
+
+
+def _candidates(answer: _Answer, groups: Sequence[RunnerGroup]) -> Iterator[Candidate]:
+    wanted = frozenset(answer.features or ()) - {TESTS_TO_GENERATE}
+    for group in groups:
+        runner = group.sample
+        fits = answer.fits.get(str(runner.kind))
+        if fits and not has_stopped_asking(runner) and (large := group.with_room(answer.least_room)):
+            yield Candidate(
+                ids=large.ids,
+                names=large.names,
+                fits=fits,
+                counted=frozenset(counted_as(runner)),
+                missing_features=wanted.difference(runner.features or ()),
+                lacks_compiler=bool(runner.broken_languages),
+                is_too_old=runner.is_too_old,
+            )
+
+
+def heaps(lanes: Iterable[UUID] | None = None, read_groups: ReadGroups = runner_groups) -> list[Heap]:
+    """Return what waits in these lanes, or in all, the longest waiting first."""
+    rows = _heap_rows(lanes)
+    waits = explain([Work(lane, needs) for lane, needs, *_ in rows], read_groups)
+    found = []
+    for lane, needs, depth, oldest, oldest_of_teams in rows:
+        if wait := waits.get(Work(lane, needs)):
+            found.append(Heap(lane, depth, oldest, wait, oldest_of_teams, needs))
+    return found
+
+
+def waiting_work() -> list[Work]:
+    return [Work(lane, needs) for lane, needs, *_ in _heap_rows(None)]
+
+
+def _heap_rows(lanes: Iterable[UUID] | None) -> list[tuple[Any, ...]]:
+    with connection.cursor() as cursor:
+        cursor.execute(_HEAPS, {"lanes": None if lanes is None else list(lanes)})
+        return list(cursor.fetchall())
+
+
+def kinds(waiting: Iterable[Heap] | None = None) -> list[Kind]:
+    """Return these heaps, or all, by kind and reason, the longest waiting first."""
+    alike: dict[tuple[Need, tuple[Why, ...]], list[Heap]] = defaultdict(list)
+    for heap in heaps() if waiting is None else waiting:
+        alike[heap.wait.need, tuple(heap.wait.reasons())].append(heap)
+    return [_kind(found) for found in alike.values()][:KINDS_CAP]
+
+
+def _kind(found: list[Heap]) -> Kind:
+    depths = [heap.depth for heap in found]
+    return Kind(found[0].wait, sum(depths), max(depths) > DEPTH_CAP, found[0].oldest)
+
+
+def waits_of(jobs: Iterable[Job]) -> dict[UUID, Wait]:
+    """Return why each queued one of these jobs waits, as judging/sql/obstacles_of.sql decides it. The jobs come with their thread."""
+    queued = [job for job in jobs if job.state == JobState.QUEUED]
+    if not queued:
+        return {}
+    with connection.cursor() as cursor:
+        cursor.execute(_NEEDS, [list({each for job in queued for each in (job.id, job.thread.head or job.id)})])
+        needs = dict(cursor.fetchall())
+    own = {job.id: Work(job.lane_id, needs[job.id]) for job in queued}
+    of_head = {job.id: Work(job.lane_id, needs[job.thread.head or job.id]) for job in queued}
+    waits = explain([*own.values(), *of_head.values()])
+    found = {}
+    for job in queued:
+        wait, before = waits[own[job.id]], waits[of_head[job.id]]
+        found[job.id] = before if before.lasting and not wait.lasting else wait
+    return found
+
+
+def takers_of(job: Job) -> Strength:
+    """Return the runners of its own pools that could take a job if it waited."""
+    with connection.cursor() as cursor:
+        cursor.execute(_NEEDS, [[job.id]])
+        work = Work(job.lane_id, cursor.fetchone()[1])
+    return explain([work])[work].able
+
+
+def taken_by(runners: Iterable[UUID], waiting: Sequence[Heap]) -> dict[Work, bool]:
+    """Return the work of which these runners could take some once they are approved, and whether they could take all of it."""
+    values: dict[str, Any] = {
+        "runners": list(runners),
+        "lanes": [heap.lane for heap in waiting],
+        "needs": [heap.needs for heap in waiting],
+    }
+    with connection.cursor() as cursor:
+        cursor.execute(_TAKEN_BY, values)
+        return {Work(lane, needs): is_whole for lane, needs, is_whole in cursor.fetchall()}
+
+
+def in_thread(job: Job) -> Obstacle | None:
+    """Return what a queued job waits for in its own thread."""
+    if job.thread.running is not None:
+        return Obstacle.SIBLING_RUNNING
+    return None if job.thread.head == job.id else Obstacle.BEHIND_SIBLING
+
+
+def why(jobs: Iterable[Job]) -> dict[UUID, list[Why]]:
+    """Return all reasons of each queued one of these jobs, which come with their thread. Four queries, none if nothing is queued."""
+    listed = list(jobs)
+    waits = waits_of(listed)
+    found = {job.id: waits[job.id].reasons(in_thread(job)) for job in listed if job.id in waits}
+    lacking_runners = [job for job, reasons in found.items() if reasons[0].obstacle in LACK_OF_RUNNERS]
+    for job, helps in help_with_jobs(lacking_runners).items():
+        first = found[job][0]
+        found[job][0] = Why(first.obstacle, f"{first.words} {fallback_words(helps)}")
+    return found
+
+
+def obstacles_of_rejudging(batch: Rejudging) -> list[str]:
+    """Return the lasting causes for which a rejudging does not go on, in words."""
+    unopened = batch.items.filter(state=ItemState.WAITING, rejudging__state=RejudgingState.WORKING)
+    lacks_tests = unopened.filter(submission__lane__in=lanes_without_tests()).exists()
+    queued = Job.objects.filter(id__in=batch.items.values("job"), state=JobState.QUEUED).select_related("thread")
+    waits = waits_of(queued.order_by("place")[:MOST_ASKED]).values()
+    causes = [NO_TESTS_YET] * lacks_tests + [wait.first.words for wait in waits if wait.lasting]
+    return list(dict.fromkeys(causes))

@@ -1,1 +1,0 @@
-"""Why work waits and what fails."""
