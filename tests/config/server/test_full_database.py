@@ -98,7 +98,15 @@ def test_a_server_without_room_for_a_new_session_is_full_and_not_silent(monkeypa
     until(lambda: statuses()[:3] == [200, 200, 200])
 
 
-def test_a_single_failure_raises_nothing_and_the_test_write_takes_a_new_page():
+@pytest.fixture
+def no_vacuum():
+    """Autovacuum could otherwise shrink the ledger at any moment, by the pages that earlier tests have left empty."""
+    execute("ALTER TABLE judging_ledgerrecord SET (autovacuum_enabled = false, toast.autovacuum_enabled = false)")
+    yield
+    execute("ALTER TABLE judging_ledgerrecord RESET (autovacuum_enabled, toast.autovacuum_enabled)")
+
+
+def test_a_single_failure_raises_nothing_and_the_test_write_takes_a_new_page(no_vacuum):
     size = "SELECT pg_table_size('judging_ledgerrecord')"
     before = execute(size)
 
