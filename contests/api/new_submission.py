@@ -16,7 +16,7 @@ from rest_framework.request import Request
 from contests.api.multipart import Part, Unreadable, boundary_of, parts
 from contests.errors import FileName, LanguageRefused
 from contests.models import Assignment
-from contests.problems.default_python import python_for
+from contests.problems.default_python import unchosen_language
 from contests.problems.languages import TYPES
 from contests.problems.offered import ANSWERS, offered_by_problem
 from contests.site.languages import guessed
@@ -82,7 +82,9 @@ class ProgramSerializer(serializers.Serializer):
         language = text_of(attrs["language"], "language").strip()
         # `props` belong to their sender, so they get no guess.
         if not language and not sent_props:
-            language = _guessed_language(sources, assignment)
+            guess = _guessed_language(sources, assignment)
+            language = str(guess.pop("language", ""))
+            props = json.dumps(guess) if guess else props
         if not json_documents.read_object(props).get("language"):
             if language:
                 props = _with_language(props, language, problem_type=problem_type)
@@ -91,19 +93,19 @@ class ProgramSerializer(serializers.Serializer):
         return {"sources": sources, "props": props}
 
 
-def _guessed_language(sources: list[Source], assignment: Assignment) -> str:
-    """Return the language that the page would choose for this program, or an empty text."""
+def _guessed_language(sources: list[Source], assignment: Assignment) -> dict[str, str | bool]:
+    """Return the members of `props` that give the language which the page would choose, if any."""
     file_name = sources[0].name
     offered = problem_set_of(assignment.round.activity).languages
     taken = offered_by_problem([assignment], offered)[assignment.slug]
     if assignment.lane.problem_type not in TYPES:
         # The runner of a problem from before 0.7.0 has never been sent a guess.
         found = taken[0] if len(taken) == 1 else guessed(file_name, taken)
-        return found.id if found and not assignment.problem.offers_all_languages else ""
+        return {"language": found.id} if found and not assignment.problem.offers_all_languages else {}
     # One that is not taken is then refused by its name.
     if found := guessed(file_name, [*taken, *languages()]):
-        return python_for(assignment, [source.content for source in sources], found, among=taken).id
-    return ANSWERS.id if taken == [ANSWERS] else ""
+        return unchosen_language(assignment, [source.content for source in sources], found, among=taken)
+    return {"language": ANSWERS.id} if taken == [ANSWERS] else {}
 
 
 def _with_language(props: str, language: str, *, problem_type: str) -> str:

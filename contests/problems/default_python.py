@@ -3,6 +3,7 @@
 It is Python 3, unless one of the jury's accepted solutions passes only in PyPy.
 """
 
+import json
 from collections.abc import Iterable, Sequence
 
 from django.db.models import Exists, OuterRef
@@ -10,14 +11,17 @@ from django.db.models import Exists, OuterRef
 from contests.models import Assignment
 from contests.models.problems import PyPyByDefault
 from contests.problems import trials
-from judging.models import PromiseState, Result, Verification, VerificationItem, VerificationState, present_version
+from judging import queue
+from judging.json_documents import read_object
+from judging.models import PromiseState, Result, Submission, VerificationItem, present_version
 from judging.transactions import one_read, one_transaction
-from judging.verification.expected import fallback_language, must_pass, tries_both_pythons
-from judging.verification.languages import declared_languages, runners_for
+from judging.verification.expected import tries_both_pythons
 from runners.agent.rules.findings import Finding, listed
 from runners.agent.rules.languages import Language
 from runners.agent.rules.pythons import CPYTHON, PYPY, PYTHONS, needs_cpython
 
+BY_DEFAULT = "defaultLanguage"
+"""The member of `props` that marks a language as the problem's default, and not the sender's choice."""
 FAILS_BY_DEFAULT = (
     "A correct solution fails in the Python that teams get by default, and passes in the other: {detail}. "
     "Check that the limits suit both Pythons."
@@ -47,7 +51,7 @@ def settle_default_python(assignment: Assignment) -> None:
     judged = [item for item in solutions if item.state in (PromiseState.KEPT, PromiseState.BROKEN)]
     needs_pypy = any(item.first_job and item.passed_in == [PYPY] for item in judged)
     is_decided = needs_pypy or len(judged) == len(solutions)
-    if not is_decided or needs_pypy == assignment.prefers_pypy or _is_fixed(assignment, trial):
+    if not is_decided or needs_pypy == assignment.prefers_pypy or _is_fixed(assignment):
         return
     if needs_pypy:
         PyPyByDefault.objects.get_or_create(assignment=assignment)
@@ -55,44 +59,49 @@ def settle_default_python(assignment: Assignment) -> None:
         PyPyByDefault.objects.filter(assignment=assignment).delete()
 
 
-def _is_fixed(assignment: Assignment, trial: Verification) -> bool:
-    """Return True if a team has a verdict. One that has overtaken a problem's very first trial must not spoil the default for all."""
-    verdicts = Result.objects.filter(job__lane=assignment.lane_id, job__submission__author__isnull=False).exclude(verdict="")
-    earlier = Verification.objects.filter(version__problem=assignment.problem_id, created_at__lt=trial.created_at)
-    if not earlier.exclude(reason=trials.MEASURING).exists():
-        verdicts = verdicts.exclude(job__version=trial.version_id, created_at__gt=trial.created_at)
-    return verdicts.exists()
+def _is_fixed(assignment: Assignment) -> bool:
+    """Return True if a team has a verdict."""
+    of_teams = Result.objects.filter(job__submission__author__isnull=False)
+    return of_teams.filter(job__lane=assignment.lane_id).exclude(verdict="").exists()
 
 
-def python_for(assignment: Assignment, sources: Iterable[bytes], guess: Language, *, among: Sequence[Language]) -> Language:
-    """Return the language for a program whose sender has named none. `guess` is the problem's default for its ending."""
-    pythons = {language.id: language for language in among if language.id in PYTHONS}
-    if guess.id not in pythons or len(pythons) < len(PYTHONS):
-        return guess
-    if guess.id == CPYTHON and not _may_need_pypy(assignment):
-        return guess
-    return pythons[CPYTHON if any(map(needs_cpython, sources)) else PYPY]
+def unchosen_language(
+    assignment: Assignment,
+    sources: Iterable[bytes],
+    guess: Language,
+    *,
+    among: Sequence[Language],
+) -> dict[str, str | bool]:
+    """Return the members of `props` that give the language, if the sender has named none.
 
-
-def _may_need_pypy(assignment: Assignment) -> bool:
-    """Return True while a new problem's solutions are meant for PyPy, and nothing shows yet that its limit suits Python 3.
-
-    A submission keeps its language, so one that waits for this very trial must not get the slower Python.
+    `guess` is the language that the file's ending suggests.
     """
-    is_tried = Verification.objects.filter(version__problem=assignment.problem_id, state=VerificationState.WORKING)
-    version = present_version(assignment) if assignment.lane.hold or is_tried.exists() else None
-    if version is None:
-        return False
-    trial, measurement = trials.latest(assignment, version.verifications.select_related("lane"))
-    batch = trial or measurement
-    if batch is None or _is_fixed(assignment, batch):
-        return False
-    for_pypy = [item for item in batch.items.all() if must_pass(item.promise) and fallback_language(item.promise)]
-    # Another contest's trial has shown it, and this problem's default follows in a moment.
-    if any(item.first_job and item.passed_in == [PYPY] for item in for_pypy):
-        return True
-    undecided = [item for item in for_pypy if trial is None or item.state in (PromiseState.WAITING, PromiseState.SENT)]
-    return bool(undecided) and PYPY in declared_languages(runners_for(assignment.problem, assignment.lane.pools))
+    offered = {language.id for language in among}
+    if guess.id not in PYTHONS or not offered.issuperset(PYTHONS):
+        return {"language": guess.id}
+    if any(map(needs_cpython, sources)):
+        return {"language": CPYTHON}
+    return {"language": _default_of(assignment), BY_DEFAULT: True}
+
+
+def _default_of(assignment: Assignment) -> str:
+    with one_read():
+        prefers_pypy = PyPyByDefault.objects.filter(assignment=assignment).exists()
+    return PYPY if prefers_pypy else CPYTHON
+
+
+def give_default_python(assignment: Assignment) -> None:
+    """Decide a held problem's default, and give it to the programs that were sent before that."""
+    settle_default_python(assignment)
+    default = _default_of(assignment)
+    with one_read():
+        held = Submission.objects.filter(lane=assignment.lane_id, props__contains=BY_DEFAULT)
+        sent = list(held.exclude(lane__hold="").values_list("id", "props"))
+    for submission, stored in sent:
+        props = read_object(stored)
+        if props.get(BY_DEFAULT) is True and props.get("language") != default:
+            amended = json.dumps(props | {"language": default}, separators=(",", ":"))
+            queue.amend(submission, props=amended, reason=f"the problem's default is {default}")
 
 
 def failing_by_default(assignment: Assignment, items: Iterable[VerificationItem]) -> list[Finding]:
@@ -101,7 +110,7 @@ def failing_by_default(assignment: Assignment, items: Iterable[VerificationItem]
     if not in_one:
         return []
     # The sweep follows a verdict a moment later, so the default may be about to change.
-    will_be_pypy = any(item.passed_in == [PYPY] for item in in_one) and not _is_fixed(assignment, in_one[0].verification)
+    will_be_pypy = any(item.passed_in == [PYPY] for item in in_one) and not _is_fixed(assignment)
     default = PYPY if assignment.prefers_pypy or will_be_pypy else CPYTHON
     failing = [item.name for item in in_one if item.passed_in != [default]]
     return [Finding("other Python", FAILS_BY_DEFAULT, detail=listed(failing))] if failing else []

@@ -33,6 +33,7 @@ from judging.models import (
     present_versions,
 )
 from judging.verification import Tally, checker_trial, wrong_programs
+from judging.verification.expected import tries_both_pythons
 from runners.agent.rules.finding_kinds import Effect
 from runners.agent.rules.findings import Finding
 from runners.agent.rules.verdicts import Verdict
@@ -108,9 +109,11 @@ class Review:
         """Return what the trial has still to try before the problem may judge a team."""
         unfinished = [item for item in self.items if is_open(item)]
         awaited = [item for item in unfinished if _tries_own_program(item)]
-        if not any(may_be_correct(item) and item.found == Verdict.ACCEPTED for item in self.items):
-            awaited += filter(may_be_correct, unfinished)
-        return awaited
+        solutions = list(filter(may_be_correct, unfinished))
+        if any(may_be_correct(item) and item.found == Verdict.ACCEPTED for item in self.items):
+            # A team's first verdict fixes the default Python, so the trial must have decided it.
+            solutions = [item for item in solutions if tries_both_pythons(item.promise)]
+        return awaited + solutions
 
     def has_given(self, *verdicts: Verdict) -> bool:
         """Return True if these tests gave anybody one of the verdicts. Those of the jury's solutions outlive pruned jobs."""

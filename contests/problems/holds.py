@@ -17,7 +17,7 @@ from config.shared.atomic import after_commit
 from contests.matters import Trouble
 from contests.models import Activity, Assignment
 from contests.problems import trials
-from contests.problems.default_python import settle_default_python
+from contests.problems.default_python import give_default_python
 from contests.problems.doubts import Review, review_of, reviews_of
 from contests.problems.review import mark_checked, may_be_correct
 from judging import queue
@@ -31,6 +31,7 @@ from judging.queue.batches import each_safely
 from judging.rules.states import OPEN, JobState, Priority
 from judging.transactions import one_read
 from judging.verification import NothingPromised, PackageUnfit, VerificationBusy
+from judging.verification.expected import tries_both_pythons
 from judging.verification.start import LIVE
 from runners.agent.rules.findings import Finding
 
@@ -90,7 +91,7 @@ def _review(lane: UUID, *, may_wait: bool) -> bool:
     elif review.unproven:
         queue.keep_hold(lane, Hold.DOUBT)
     elif review.version:
-        settle_default_python(review.task)
+        give_default_python(review.task)
         queue.end_hold(lane, version=review.version.id, config=review.task.lane.config, may_wait=may_wait)
     return True
 
@@ -130,8 +131,9 @@ def _put_first(review: Review, *, before: Job) -> None:
     sent = [item for item in review.awaited if item.job]
     stopped = obstacles_of([item.job for item in sent if item.job])
     sent.sort(key=lambda item: item.job in stopped)
-    # One accepted solution is enough, so the others do not go before the teams.
-    spare = [item for item in sent if may_be_correct(item)][1:]
+    # One accepted solution is enough, so the others go before the teams only to decide the Python.
+    further = [item for item in sent if may_be_correct(item)][1:]
+    spare = [item for item in further if not tries_both_pythons(item.promise)]
     first = Job.objects.filter(id__in=[item.job for item in sent if item.job and item not in spare])
     for job in first.filter(state=JobState.QUEUED):
         # A job keeps its place, and a trial puts some of its jobs far back. Only a better class helps those.

@@ -19,7 +19,7 @@ from contests.errors import ActivityClosed
 from contests.models import Assignment, ContestSubmission, options_of
 from contests.models.letters import letters_of, present_letters
 from contests.models.options import ContestKind
-from contests.problems.default_python import python_for
+from contests.problems.default_python import unchosen_language
 from contests.problems.offered import ANOTHER, ANSWERS
 from contests.problems.own_types import file_names, is_own_type
 from contests.problems.starter_code import starter_code
@@ -140,7 +140,11 @@ class SubmitForm(forms.Form):
             fitting = (guessed(f"solution{ending}", taken) for ending in endings_of_solutions)
             likely += [language.id for language in (*fitting, *taken) if language]
         offered = {language.id for language in taken}
-        self.initial["language"] = self.initial["proposed"] = next((one for one in likely if one in offered), "")
+        self.initial["language"] = next((one for one in likely if one in offered), "")
+        # Only the team's own choice can have given its last try the Python that is not the default.
+        pythons = [language.id for language in taken if language.id in PYTHONS]
+        if last_used not in pythons[1:]:
+            self.initial["proposed"] = self.initial["language"]
 
     @property
     def prefers_pypy(self) -> bool:
@@ -198,8 +202,11 @@ class SubmitForm(forms.Form):
         task = self._task(given, name)
         wants_answers = task is not None and self.taken[task.slug] == [ANSWERS]
         tool = self._answers(sources, task) if task and wants_answers else self._tool(given, name, task)
+        named: dict[str, str | bool] = {"language": tool.id} if tool else {}
         if task and tool and given.get("language") in ("", given.get("proposed")):
-            tool = python_for(task, [source.content for source in sources], tool, among=self.taken[task.slug])
+            taken = self.taken[task.slug]
+            named = unchosen_language(task, [one.content for one in sources], tool, among=taken)
+            tool = next((one for one in taken if one.id == named["language"]), tool)
         if task and tool and not given.get("file") and is_own_type(task.problem.problem_type):
             name = self._name_for_own_judge(name, task, tool)
             sources = [Source(name, content)]
@@ -207,6 +214,7 @@ class SubmitForm(forms.Form):
         content += b"".join(f"\0{source.name}\0".encode() + source.content for source in sources[1:])
         key = hashlib.sha256(f"{given.get('key')} {task and task.id} {tool and tool.id} ".encode() + content).hexdigest()
         found = given | {"sources": sources, "name": name, "task": task, "tool": tool, "key": key}
+        found["named"] = named
         if not self.errors:
             self._ask(found)
         if self.errors and size <= most:
@@ -409,5 +417,5 @@ def submit_form(viewer: Viewer, given: dict[str, Any], *, at: datetime) -> Recei
     assert viewer.team is not None
     named = [Source(source.name or _pasted_name(source, tool), source.content) for source in given["sources"]]
     stored = store_sources(named, team=viewer.team.id)
-    props = json.dumps({"type": task.problem.problem_type, "language": tool.id}, separators=(",", ":"))
+    props = json.dumps({"type": task.problem.problem_type, **given["named"]}, separators=(",", ":"))
     return submit(viewer.team, task, files=stored, props=props, key=given["key"], at=at)

@@ -21,7 +21,7 @@ from judging.rules.states import RecordType
 WITHOUT_EFFECT = (
     *(RecordType.SUBMITTED, RecordType.LEASED, RecordType.RENEWED, RecordType.STARTED, RecordType.HEARD, RecordType.ADMITTED),
     *(RecordType.REFUSED, RecordType.PRIORITISED, RecordType.RECLAIMED, RecordType.RESTORED, RecordType.BASELINE),
-    *(RecordType.UPGRADED, RecordType.ERASED),
+    *(RecordType.UPGRADED, RecordType.ERASED, RecordType.AMENDED),
 )
 OF_A_SUBMISSION = (RecordType.EXCLUDED, RecordType.INCLUDED, RecordType.WITHDRAWN)
 LAST_TRANSACTION = 2**64 - 1

@@ -80,6 +80,7 @@ _PLAIN: dict[str, str] = {
     RecordType.DISPLACED: "Came back, and gave way to a newer urgent attempt.",
     RecordType.RECLAIMED: "Its row was removed when its retention ended.",
     RecordType.RESTORED: "Its row was restored from the audit log, without the files that the runner had sent.",
+    RecordType.AMENDED: "While it was held, it got the problem's default language.",
     RecordType.EXCLUDED: "The submission was taken out of the count.",
     RecordType.INCLUDED: "The submission counts again.",
     RecordType.WITHDRAWN: "The submission was deleted for ever: it does not count and is never judged again.",

@@ -34,6 +34,7 @@ Operators
   add_fleet, replace_fleet_token, resize_fleet              approve a whole group of runners
   reroute, pause, resume  change the pools of lanes, stop them and let them go on
   keep_hold, end_hold     keep teams' jobs in a new lane waiting, and let them go
+  amend                   replace the props of a submission that still waits for that
   name_fallback           say which pool helps another with the jobs that have waited
   switch_maintenance, switch_external                       change what the installation serves
 The clock
@@ -63,7 +64,7 @@ from judging.queue.fallbacks import name_fallback
 from judging.queue.fleet_abilities import learn_abilities
 from judging.queue.fleets import add_fleet, replace_fleet_token, resize_fleet
 from judging.queue.give_way import give_way
-from judging.queue.hold import end_hold, keep_hold
+from judging.queue.hold import amend, end_hold, keep_hold
 from judging.queue.lend_priority import lend_priority
 from judging.queue.maintenance import close_if_drained, switch_external, switch_maintenance
 from judging.queue.members import forget_gone, join, leave

@@ -1,11 +1,16 @@
 """Change or end the hold that keeps teams' jobs in a new lane from every runner."""
 
+import hashlib
 from uuid import UUID
 
-from judging.models import Hold, Lane, present_version
+from django.db.models import F
+
+from judging.models import Hold, Job, Lane, Submission, Thread, present_version
 from judging.models.carried import WAS_HELD
 from judging.queue.carry_over import at_replaced_version, carry_over_lane
+from judging.queue.lock import lock_thread
 from judging.queue.reroute import announce_work_of
+from judging.rules.states import RecordType
 from judging.transactions import one_transaction
 
 
@@ -32,3 +37,22 @@ def end_hold(lane: UUID, *, version: UUID, config: str, may_wait: bool) -> None:
             return
         as_checked.update(hold="")
         announce_work_of(Lane.objects.filter(id=lane))
+
+
+def amend(submission: UUID, *, props: str, reason: str) -> None:
+    """Replace the `props` of a held submission. One that a runner has ever had stays as it is."""
+    live = Submission.objects.filter(id=submission, deleted_at=None)
+    with one_transaction():
+        thread = live.values_list("thread", flat=True).first()
+        if thread is None:
+            return
+        locked = lock_thread(thread)
+        salt = live.exclude(props=props).values_list("salt", flat=True).first()
+        if salt is None or Job.objects.filter(submission=submission, fence__gt=0).exists():
+            return
+        digest = hashlib.sha256(f"{salt}{props}".encode()).hexdigest()
+        locked.tell(submission, RecordType.AMENDED, actor="system", props=digest, reason=reason)
+        locked.write()
+        live.update(props=props)
+        # This lets a trigger work out again what the thread's next job needs of a runner.
+        Thread.objects.filter(id=thread).update(head=F("head"))

@@ -89,6 +89,8 @@ class RecordType(StrEnum):
     """The submission was deleted while the job was open."""
     REFUSED = "refused"
     """Somebody asked for what the rules refuse; nothing changed."""
+    AMENDED = "amended"
+    """A submission's `props` were replaced before any runner had it."""
     EXCLUDED = "excluded"
     """An operator excluded a submission: it does not count, with any verdict."""
     INCLUDED = "included"
@@ -109,7 +111,16 @@ class RecordType(StrEnum):
     """A submission of the first release as it stood at the upgrade, and the places that its jobs got."""
 
 
-OF_SUBMISSIONS = frozenset({RecordType.EXCLUDED, RecordType.INCLUDED, RecordType.WITHDRAWN, RecordType.ERASED, RecordType.UPGRADED})
+OF_SUBMISSIONS = frozenset(
+    {
+        RecordType.AMENDED,
+        RecordType.EXCLUDED,
+        RecordType.INCLUDED,
+        RecordType.WITHDRAWN,
+        RecordType.ERASED,
+        RecordType.UPGRADED,
+    }
+)
 """These records tell of a submission and not of one of its jobs: their `job` is the submission's id."""
 OF_ROWS = OF_SUBMISSIONS | {RecordType.CHANGED}
 """These records tell of another row than a job's: their `job` is that row's id."""

@@ -31,6 +31,7 @@ EXCEPTIONS = (
     "tests/contests/problems/test_holds.py",
     # It guards a verdict, and needs a whole trial for that.
     "tests/contests/problems/test_default_python.py::test_a_solution_that_passes_only_in_pypy",
+    "tests/contests/problems/test_default_python.py::test_a_program_that_waits_for_the_first_trial",
     # It opens the overview, Health and three lists.
     "tests/contests/admin/test_waits_are_told.py::test_runs_that_bring_no_result",
     # It adds problems until their drop is too large.

@@ -30,6 +30,8 @@ def follow(rows: OtherRows, record: Record, kind: RecordType) -> None:
     match kind:
         case RecordType.SUBMITTED | RecordType.BASELINE | RecordType.UPGRADED:
             _open(rows, record)
+        case RecordType.AMENDED:
+            _change(rows, record, props=record.data["props"])
         case RecordType.EXCLUDED:
             _change(rows, record, excluded=False, excluded_at=instant(record.at), excluded_reason=record.data["reason"])
         case RecordType.INCLUDED:

@@ -161,8 +161,16 @@ class Reading:
             self._upgrade(record)
         elif kind is _ERASED:
             self._erase_results(record)
+        elif kind is RecordType.AMENDED:
+            self._require_never_leased(record)
         if not self.skipped:
             other_rows.follow(self.others, record, kind)
+
+    def _require_never_leased(self, record: Record) -> None:
+        for tale in self.tales.values():
+            row = tale.row or tale.removed
+            if row is not None and row.submission == record.job and row.fence > 0:
+                raise Illegal("amended after a runner had the submission")
 
     def _upgrade(self, record: Record) -> None:
         if record.job not in self.not_upgraded or record.data["submission"] != str(record.job):

@@ -4,13 +4,15 @@ import json
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.db import DatabaseError, transaction
 
 from contests.access import Role
 from contests.importing.copying import copy_assignment
 from contests.models import Assignment, ContestOptions
 from contests.problems import trials
 from contests.problems.packages import set_time_limit
-from judging.models import Submission, VerificationItem
+from judging import queue
+from judging.models import Submission, Thread, VerificationItem
 from runners.agent.rules.pythons import needs_cpython
 from tests import factories
 from tests.support.open_forms import OpenForm
@@ -109,14 +111,68 @@ def test_pages_show_the_default_and_a_pass_in_either_python_is_as_expected(bench
     assert "fails in the Python" not in words(client.get(PROBLEMS))
 
 
-@pytest.mark.exhaustive
-@pytest.mark.parametrize("limits", ["", "limits: {time_limit: 2}"])
-def test_a_program_that_waits_for_the_first_trial_gets_the_python_of_the_jury_s_solution(bench, cup, limits):
-    bench.add(SOLUTION, limits)
+def judge_trial_and_teams(bench, times):
+    """Return the language that runners were given for each of the teams' programs, in their order."""
+    given = {}
+    for _ in range(6):
+        while (pair := bench.next_item())[0]:
+            claimed, item = pair
+            name, language = (item.name, item.language) if item else ("", "")
+            if item is None:
+                given[claimed.row.submission] = json.loads(claimed.props)["language"]
+            bench.judge(claimed, 0.003, times.get((name, language), 0.003))
+            queue.sweep()
+        queue.sweep()
+    sent = Submission.objects.filter(author__isnull=False).order_by("number")
+    return [given.get(one.id) for one in sent]
 
-    assert (by_api(cup), by_api(cup, WITH_NUMPY)) == ("pypy3", "python3")
+
+@pytest.mark.parametrize(
+    ("times", "default"),
+    [
+        ({("accepted/t.py", "python3"): 5}, "pypy3"),
+        pytest.param({}, "python3", marks=pytest.mark.exhaustive),
+    ],
+)
+def test_a_program_that_waits_for_the_first_trial_gets_the_default_that_it_decides(bench, cup, times, default):
+    bench.add({"accepted/a.c": "int main() {}", "accepted/t.py": PLAIN})
+    by_api(cup)
+    by_api(cup, language="python3")
+    on_the_page(cup, "print(4)", language="python3", proposed="python3")
+    by_api(cup, WITH_NUMPY)
+
+    assert judge_trial_and_teams(bench, times) == [default, "python3", default, "python3"]
+    assert on_the_page(cup, "print(5)", language="python3", proposed="python3") == default
+
+
+@pytest.mark.exhaustive
+def test_the_default_is_decided_before_a_waiting_program_also_if_the_limit_is_inferred(bench, cup):
+    bench.add(SOLUTION, "")
+    by_api(cup)
+
+    assert judge_trial_and_teams(bench, SLOW_IN_CPYTHON) == ["pypy3"]
+
+
+@pytest.mark.exhaustive
+def test_a_runner_without_pypy_does_not_get_an_amended_program(bench, cup):
+    bench.add(SOLUTION)
+    by_api(cup)
+    sent = Submission.objects.get(author__isnull=False)
+    queue.amend(sent.id, props='{"language":"pypy3"}', reason="a test")
+
+    assert Thread.objects.get(id=sent.thread_id).head_needs.endswith(" pypy3")
+    with pytest.raises(DatabaseError, match="stays as it is"), transaction.atomic():
+        Submission.objects.filter(id=sent.id).update(props='{"language":"c"}')
+
+
+@pytest.mark.exhaustive
+def test_a_program_that_a_runner_has_had_is_not_amended(bench, cup):
+    bench.add(SOLUTION)
+    by_api(cup)
     bench.work()
-    assert by_api(cup) == "python3"
+    queue.amend(Submission.objects.get(author__isnull=False).id, props='{"language":"c"}', reason="a test")
+
+    assert last_language() == "python3"
 
 
 @pytest.mark.exhaustive

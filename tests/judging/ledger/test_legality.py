@@ -441,6 +441,12 @@ def _(log):
     log.tell(T.WITHDRAWN, OTHER_SUBMISSION, forget_keys=False)
 
 
+@refused("amended after a runner had the submission")
+def _(log):
+    held(log)
+    log.tell(T.AMENDED, props="0" * 64, reason="another language")
+
+
 @refused("excluded twice")
 def _(log):
     waiting(log)
