@@ -14,6 +14,7 @@ from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from config.shared.accounts.passwords import generate
+from config.shared.limit import Limit
 from config.shared.signing import sign
 from contests.accounts import ownership
 from contests.accounts.codes import normalized
@@ -105,6 +106,20 @@ def renew(team: Participant) -> str:
             _move(place, to=placeholder)
         TeamProfile.objects.update_or_create(team=place, defaults=changed)
     return code
+
+
+def places_under_same_name(team: Participant, *, only: Limit | None) -> list[Participant]:
+    """Return the other places that a team's account has as the same listed person, within an operator's limit."""
+    profile = profile_of(team)
+    same_person = Q(name=team.name)
+    if profile.listed_login:
+        same_person |= Q(profile__listed_login=profile.listed_login)
+    if profile.school_id:
+        same_person |= Q(profile__school_id=profile.school_id)
+    places = Participant.objects.filter(same_person, user=team.user_id, activity__practice_for=None).exclude(id=team.id)
+    if only:
+        places = places.filter(only.on_contest("activity"))
+    return list(places.select_related("activity").order_by("activity__title"))
 
 
 def renew_awaited(contest: Activity, teams: list[UUID]) -> dict[UUID, str]:

@@ -14,6 +14,7 @@ from config.shared.database import database_now
 from config.shared.pages.not_done import FormResponse
 from contests.accounts import joining, registration
 from contests.models import Activity, RegistrationMode
+from contests.site.accounts.openid import remember_logout
 from contests.site.contests import by_phase
 
 AS_TYPED = {"autocapitalize": "none", "autocorrect": "off", "spellcheck": "false"}
@@ -76,4 +77,5 @@ class Logout(views.LogoutView):
         """Log out. Over HTTPS, the browser also forgets the pictures that it was allowed to keep (config/shared/pages/caching.py)."""
         response = super().post(request, *args, **kwargs)
         response["Clear-Site-Data"] = '"cache"'
+        remember_logout(response)
         return response

@@ -4,14 +4,18 @@ import io
 import ssl
 import threading
 from contextlib import closing
+from http import HTTPStatus
 from typing import Any
 
+import structlog
 from botocore.config import Config
 from botocore.exceptions import ClientError
 from django.core.files import File
 from storages.backends.s3 import S3Storage
 
 from judging.files.blobs import storage
+
+log = structlog.get_logger(__name__)
 
 BLOCK = 64 * 1024
 LARGEST_RANGE = 4 * 1024 * 1024
@@ -44,6 +48,30 @@ class BucketStorage(S3Storage):
             if self._shared_connection is None:
                 self._shared_connection = super().connection
             return self._shared_connection
+
+    def delete(self, name: str) -> None:
+        """Delete a file with its older versions. In a bucket that keeps versions, a plain delete only hides it."""
+        key = self._normalize_name(name)
+        try:
+            answer = self.bucket.Object(key).delete()
+        except ClientError as error:
+            if error.response["ResponseMetadata"]["HTTPStatusCode"] == HTTPStatus.NOT_FOUND:
+                return
+            raise
+        if answer.get("DeleteMarker") or answer.get("VersionId"):
+            self._delete_versions(key)
+
+    def _delete_versions(self, key: str) -> None:
+        try:
+            versions = [one for one in self.bucket.object_versions.filter(Prefix=key) if one.object_key == key]
+            # The marker that hides the file goes last, or a failure in between would bring the file back.
+            for version in sorted(versions, key=lambda one: bool(one.is_latest)):
+                version.delete()
+        except ClientError as error:
+            if error.response["ResponseMetadata"]["HTTPStatusCode"] != HTTPStatus.FORBIDDEN:
+                raise
+            # The owner may have locked the versions on purpose. That must not stop every deletion.
+            log.error("file_versions_stay", key=key, error=error.response["Error"]["Code"])
 
     def open(self, name: str, mode: str = "rb") -> File:
         """Raises FileNotFoundError."""

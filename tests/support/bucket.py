@@ -15,6 +15,8 @@ class Bucket(ThreadingHTTPServer):
         self.folder = folder
         self.refuse = lambda method, key: None
         self.requests = []
+        self.versions = None
+        """A list of (key, id) makes it a bucket that keeps versions."""
 
     @property
     def storage(self):
@@ -35,11 +37,15 @@ class Handler(BaseHTTPRequestHandler):
         self.server.requests.append((self.command, key))
         if status := self.server.refuse(self.command, key):
             self.answer(status)
+        elif self.server.versions is not None and (address.query.startswith("version") or self.command == "DELETE"):
+            self.serve_versions(key, parse_qs(address.query))
         elif not key:
             self.answer(200, self.listing(parse_qs(address.query).get("prefix", [""])[0]))
         elif self.command == "PUT":
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_bytes(body)
+            if self.server.versions is not None:
+                self.server.versions.append((key, f"v{len(self.server.requests)}"))
             self.answer(200)
         elif self.command == "DELETE":
             path.unlink(missing_ok=True)
@@ -50,6 +56,22 @@ class Handler(BaseHTTPRequestHandler):
             self.answer(404)
 
     do_GET = do_HEAD = do_PUT = do_DELETE = serve
+
+    def serve_versions(self, key, query):
+        versions = self.server.versions
+        if not key:
+            found = [one for one in versions if one[0].startswith(query["prefix"][0])]
+            entries = [f"<Version><Key>{name}</Key><VersionId>{id_}</VersionId><IsLatest>false</IsLatest></Version>" for name, id_ in found]
+            self.answer(200, f"<ListVersionsResult>{''.join(entries)}</ListVersionsResult>".encode())
+            return
+        if "versionId" in query:
+            versions.remove((key, query["versionId"][0]))
+        else:
+            (self.server.folder / key).unlink(missing_ok=True)
+            versions.append((key, "marker"))
+        self.send_response(204)
+        self.send_header("x-amz-delete-marker", "true")
+        self.end_headers()
 
     def listing(self, prefix):
         entries = [

@@ -121,6 +121,13 @@ class NewCodeForm(ConfirmSummaryMixin, ReasonForm):
             account = f"{login} ({name})" if name else login
             yield format_html('<span class="az-warn">The account {} loses the place of {} at once.</span>', account, team.called)
             yield "That account is not deleted, even if this participant is erased later."
+            for place in _other_places(self.request, team):
+                yield format_html(
+                    'It keeps the place of {} in <a class="az-link" href="{}" target="_blank">{}</a>. Choose New code there too.',
+                    place.name,
+                    reverse("admin:contests_participant_change", args=[place.id]),
+                    place.activity.title,
+                )
         if sent := team.submissions.existing().count():
             yield (
                 f"This participant's work ({many(sent, 'submission')}) is kept and still counts. The next account can read it. "
@@ -132,10 +139,18 @@ class NewCodeForm(ConfirmSummaryMixin, ReasonForm):
             yield "Its personal window has already started, and is not reset. You can give extra time to make up for that."
 
 
+def _other_places(request: HttpRequest, team: Participant) -> list[Participant]:
+    places = personal_codes.places_under_same_name(team, only=limit_in(request))
+    return [place for place in places if can_have_code(place)]
+
+
 def renew_code(request: HttpRequest, team: Participant) -> Secret:
+    words = f"{team.name} has a new personal code."
+    if others := [place.activity.title for place in _other_places(request, team)]:
+        words += f" The earlier account still has this person's place in {', '.join(others)}. Choose New code there too."
     code = personal_codes.renew(team)
     renewed = teams_of(team.activity).get(id=team.id)
-    return sheet(request, team.activity, f"{team.name} has a new personal code.", {renewed: code})
+    return sheet(request, team.activity, words, {renewed: code})
 
 
 @joint_transaction()

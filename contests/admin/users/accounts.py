@@ -3,6 +3,7 @@
 from importlib import import_module
 from typing import Any
 
+from django import forms
 from django.conf import settings
 from django.contrib import admin
 from django.contrib.admin import RelatedFieldListFilter
@@ -16,7 +17,7 @@ from django_otp.plugins.otp_static.models import StaticDevice
 from django_otp.plugins.otp_totp.models import TOTPDevice
 from unfold.enums import ActionVariant
 from unfold.forms import AdminPasswordChangeForm, UserChangeForm, UserCreationForm
-from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget
+from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin import html
 from config.shared.admin.decorators import column, dialog_action
@@ -40,6 +41,10 @@ ROLES = {
     "administrator": "everything, also users and maintenance",
 }
 """The usual roles with their tasks. An administrator can make others."""
+LOCKED_OUT = (
+    "This person logs in through the provider, which operators cannot do. A role would lock them out, also of their own classes. "
+    "Add a second account for the role, or switch on “End its login through the provider”."
+)
 
 # If a command imports this before the admin finds them, they would be registered afterwards.
 import_module("django_otp.plugins.otp_static.admin")
@@ -69,6 +74,13 @@ class NewAccountForm(UniqueLoginMixin, UserCreationForm):
 class AccountForm(UniqueLoginMixin, UserChangeForm):
     """An account, with its rights in the words of this site."""
 
+    ends_openid = forms.BooleanField(
+        label="End its login through the provider",
+        required=False,
+        widget=UnfoldBooleanSwitchWidget,
+        help_text="Needed to give this account a role. Afterwards, set a password for it.",
+    )
+
     class Meta(UserChangeForm.Meta):
         labels = {
             "is_active": "May log in",
@@ -82,6 +94,19 @@ class AccountForm(UniqueLoginMixin, UserChangeForm):
             "is_superuser": "Also rights that no role gives.",
             "user_permissions": "In addition to those of the roles.",
         }
+
+    def clean(self) -> dict[str, Any]:
+        cleaned_data: dict[str, Any] = super().clean() or {}
+        becomes_operator = any(cleaned_data.get(name) for name in ("groups", "is_staff", "is_superuser"))
+        if becomes_operator and _uses_openid(self.instance) and not cleaned_data.get("ends_openid"):
+            self.add_error("groups", LOCKED_OUT)
+        return cleaned_data
+
+
+def _uses_openid(account: User) -> bool:
+    if account.is_staff or account.is_superuser:
+        return False
+    return Registration.objects.filter(user=account.pk, subject__gt="").exists()
 
 
 class RoleFilter(RelatedFieldListFilter):
@@ -135,6 +160,12 @@ class UserAdmin(auth_admin.UserAdmin, BaseAdmin):
     organizer = column("Organizer", lambda user: user.owner.organization.name if hasattr(user, "owner") else "")
     full_name = column("Name", lambda user: user.get_full_name())
     roles = column("Roles", _roles_of)
+
+    def get_fieldsets(self, request: HttpRequest, obj: Any = None) -> Any:
+        fieldsets = list(super().get_fieldsets(request, obj))
+        if obj and _uses_openid(obj):
+            fieldsets.insert(1, ("OpenID", {"fields": ["ends_openid"]}))
+        return fieldsets
 
     def user_change_password(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
         return with_form_status(request, super().user_change_password(request, *args, **kwargs))

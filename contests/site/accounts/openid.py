@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from datetime import timedelta
 from functools import lru_cache
 from http import HTTPStatus
 from typing import Any
@@ -21,6 +22,9 @@ from contests.site.accounts.forms import log_in, notice, waiting_notice
 from judging.errors import Unauthenticated
 
 NEXT = "openid_next"
+LOGGED_OUT = "logged_out"
+"""The cookie of a browser in which somebody has logged out. The provider's own login may still last there."""
+LOGGED_OUT_FOR = timedelta(days=365)
 MAX_SUBJECT, MAX_NEXT, TIMEOUT_SECONDS = 255, 1000, 5
 ANY_TENANT = "{tenantid}"
 """Microsoft's shared addresses state an issuer with this placeholder, which no token's issuer can match."""
@@ -31,13 +35,13 @@ log = structlog.get_logger()
 @require_GET
 @never_cache
 def start(request: HttpRequest) -> HttpResponse:
-    """Send the browser to the provider."""
+    """Send the browser to the provider. After a logout, the provider must ask who is there."""
+    asking = {"prompt": "login"} if request.COOKIES.get(LOGGED_OUT) else {}
+    way_back = request.build_absolute_uri(settings.PUBLIC_URL + reverse("openid_done"))
     with _provider(request) as client:
         if ANY_TENANT in client.load_server_metadata().get("issuer", ""):
             return _refuse_shared_address(request)
-        response: HttpResponse = client.authorize_redirect(
-            request, request.build_absolute_uri(settings.PUBLIC_URL + reverse("openid_done"))
-        )
+        response: HttpResponse = client.authorize_redirect(request, way_back, **asking)
     request.session[NEXT] = request.GET.get("next", "")[:MAX_NEXT]
     return response
 
@@ -61,7 +65,15 @@ def finish(request: HttpRequest) -> HttpResponse:
     target = request.session.pop(NEXT, "")
     log_in(request, account)
     # The login page checks the target, and knows where to go without one.
-    return redirect(reverse("login", query={"next": target}))
+    response = redirect(reverse("login", query={"next": target}))
+    if LOGGED_OUT in request.COOKIES:
+        response.delete_cookie(LOGGED_OUT)
+    return response
+
+
+def remember_logout(response: HttpResponse) -> None:
+    if settings.OPENID:
+        response.set_cookie(LOGGED_OUT, "1", max_age=LOGGED_OUT_FOR, secure=settings.SESSION_COOKIE_SECURE, httponly=True, samesite="Lax")
 
 
 def _names_from_endpoint(client: Any, token: Any, *, subject: str) -> dict[str, Any]:
@@ -100,10 +112,13 @@ def _provider(request: HttpRequest) -> Iterator[Any]:
 def _client(name: str, issuer: str, client_id: str, client_secret: str) -> Any:
     from authlib.integrations.django_client import OAuth  # noqa: PLC0415 - an optional extra
 
+    # In a header, some providers decode these two characters and others do not. In the form, all agree.
+    is_ambiguous = "+" in client_secret or "%" in client_secret
+    sending = {"token_endpoint_auth_method": "client_secret_post"} if is_ambiguous else {}
     return OAuth().register(
         name,
         client_id=client_id,
         client_secret=client_secret,
         server_metadata_url=f"{issuer.rstrip('/')}/.well-known/openid-configuration",
-        client_kwargs={"scope": "openid profile", "code_challenge_method": "S256", "default_timeout": TIMEOUT_SECONDS},
+        client_kwargs={"scope": "openid profile", "code_challenge_method": "S256", "default_timeout": TIMEOUT_SECONDS, **sending},
     )

@@ -2,11 +2,12 @@
 
 import httpx
 import pytest
-from django.contrib.auth.models import User
+from django.contrib.auth.models import Group, User
 from django.test import Client
 
 from contests.accounts import registration
-from tests.factories import UserFactory
+from contests.site.accounts import openid
+from tests.factories import UserFactory, logged_in
 from tests.support.openid_provider import provider, with_provider
 from tests.support.reading import links, words
 
@@ -74,3 +75,43 @@ def test_a_wrong_issuer_is_a_refusal_and_none_is_no_page(client, settings):
 
     settings.OPENID = {}
     assert client.get("/login/openid").status_code == 404
+
+
+@pytest.mark.gate
+def test_after_a_logout_the_provider_must_ask_who_is_there(client, provider):
+    def prompt():
+        return httpx.URL(client.get("/login/openid").url).params.get("prompt")
+
+    client.get(way_back(client, provider))
+    assert prompt() is None
+
+    client.post("/logout")
+    assert [prompt(), prompt()] == ["login", "login"]
+
+    client.get(way_back(client, provider))
+    assert (is_logged_in(client), prompt()) == (True, None)
+
+
+def test_a_secret_with_a_plus_is_sent_in_the_form(client, provider, settings):
+    settings.OPENID = settings.OPENID | {"client_secret": "a+b"}
+
+    client.get(way_back(client, provider))
+
+    assert is_logged_in(client)
+    assert openid._client(**settings.OPENID).client_kwargs["token_endpoint_auth_method"] == "client_secret_post"
+
+
+@pytest.mark.gate
+def test_a_role_locks_nobody_out_unasked(client, provider):
+    client.get(way_back(client, provider))
+    account = User.objects.get()
+    chief = logged_in(UserFactory(superuser=True))
+    page = f"/admin/auth/user/{account.pk}/change/"
+    role, _ = Group.objects.get_or_create(name="judge")
+    form = {"username": "heron", "is_active": "on", "groups": [role.pk]}
+
+    assert "would lock them out" in words(chief.post(page, form))
+    assert not User.objects.get(pk=account.pk).is_staff
+
+    chief.post(page, form | {"ends_openid": "on"})
+    assert User.objects.get(pk=account.pk).is_staff
