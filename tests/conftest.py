@@ -264,6 +264,12 @@ def _no_failed_submissions(monkeypatch, tmp_path_factory):
 
 
 @pytest.fixture(autouse=True)
+def _no_noted_visits(monkeypatch):
+    """An earlier test may have had an account with the same id."""
+    monkeypatch.setattr("contests.accounts.login_addresses._noted_until", {})
+
+
+@pytest.fixture(autouse=True)
 def _no_recent_restart(monkeypatch):
     """All tests share the data folder, so another test's server would look like a restart of this one's site."""
     name = f"worker-{uuid4().hex}.lock"

@@ -100,8 +100,8 @@ class Contests:
     def awaits_approval(self, account: Any) -> bool:
         return False
 
-    def note_login(self, request: HttpRequest, account: Any) -> None:
-        """Take note that somebody has logged in."""
+    def note_visit(self, request: HttpRequest, account: Any, contest: str) -> None:
+        """Take note that an account calls the contest with this slug."""
 
 
 ANSWERS = Hook[Contests]()

@@ -1,15 +1,20 @@
-"""Note the addresses from which teams log in, for exams, and delete them after a fixed time."""
+"""Note the addresses from which teams open a contest, for exams, and delete them after a fixed time.
 
+Any operator can list any login as a team. So a login tells her nothing: only what the account does in her contest is noted.
+"""
+
+import time
+from collections.abc import Iterable
 from datetime import timedelta
+from typing import Any, NamedTuple
 
 import structlog
-from django.contrib.auth.models import User
-from django.db import IntegrityError
+from django.db import IntegrityError, connection
 from django.db.models import QuerySet
 from django.http import HttpRequest
 
 from config.shared.database import Clock
-from contests.models import Activity, Participant
+from contests.models import Activity
 from contests.models.logins import LoginAddress
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.transactions import side_write
@@ -17,29 +22,56 @@ from judging.transactions import side_write
 log = structlog.get_logger(__name__)
 
 KEPT_FOR = timedelta(days=30)
+NOTED_EVERY = timedelta(minutes=10)
+MOST_REMEMBERED = 50_000
+
+# Other processes may have noted the same visit.
+_NOTE = """
+INSERT INTO contests_loginaddress (team_id, address, at)
+SELECT t.id, v.address, judge_now() FROM unnest(%(accounts)s::bigint[], %(addresses)s::inet[]) v (account, address)
+    JOIN contests_participant t ON t.user_id = v.account
+    JOIN contests_activity c ON c.id = t.activity_id AND c.slug = %(contest)s AND c.practice_for_id IS NULL
+WHERE NOT EXISTS (
+    SELECT FROM contests_loginaddress l WHERE l.team_id = t.id AND l.address = v.address AND l.at > judge_now() - %(every)s)
+"""
 
 
-def note_login(request: HttpRequest, account: User, *, contest: Activity | None = None) -> None:
-    """Note the client's address for each team of this account, or only for its team in a contest that it has just joined.
+class Visit(NamedTuple):
+    account: int
+    address: str
 
-    The login or the joining is done by now, so a note that fails is only logged: the database may be slow, or the team just erased.
-    """
-    address = request.META.get("REMOTE_ADDR")
-    if not address:
+
+_noted_until: dict[tuple[str, Visit], float] = {}
+"""By `time.monotonic`. It spares a team's further requests the query."""
+
+
+def note_visit(request: HttpRequest, account: Any, contest: str) -> None:
+    """Note the client's address, if the account is a team of the contest with this slug."""
+    if account.is_authenticated and not account.is_staff:
+        note_visits(contest, [Visit(account.pk, request.META.get("REMOTE_ADDR") or "")])
+
+
+def note_visits(contest: str, visits: Iterable[Visit]) -> None:
+    """Note many with one query. A failure is only logged: the database may be slow, or a team just erased."""
+    now = time.monotonic()
+    new = {visit for visit in visits if visit.address and _noted_until.get((contest, visit), 0) <= now}
+    if not new:
         return
+    if len(_noted_until) > MOST_REMEMBERED:
+        _noted_until.clear()
+    _noted_until.update({(contest, visit): now + NOTED_EVERY.total_seconds() for visit in new})
     try:
         with side_write():
-            _store(address, account, contest)
+            _store(contest, list(new))
     except (IntegrityError, StorageBusy, StorageUnavailable) as error:
-        log.warning("login_not_noted", account=account.pk, error=type(error).__name__)
+        log.warning("login_not_noted", contest=contest, error=type(error).__name__)
 
 
-def _store(address: str, account: User, contest: Activity | None) -> None:
-    teams = Participant.objects.filter(user=account, activity__practice_for=None)
-    if contest:
-        teams = teams.filter(activity=contest)
-    logins = [LoginAddress(team_id=team, address=address, at=Clock()) for team in teams.order_by().values_list("id", flat=True)]
-    LoginAddress.objects.bulk_create(logins)
+def _store(contest: str, visits: list[Visit]) -> None:
+    accounts, addresses = [visit.account for visit in visits], [visit.address for visit in visits]
+    values: dict[str, Any] = {"contest": contest, "accounts": accounts, "addresses": addresses, "every": NOTED_EVERY}
+    with connection.cursor() as cursor:
+        cursor.execute(_NOTE, values)
 
 
 def logins_in(contest: Activity) -> QuerySet[LoginAddress]:

@@ -15,7 +15,7 @@ from config.shared.contests import Contests, MenuGroup
 from config.shared.errors import Unconfirmed
 from config.shared.limit import Limit
 from contests.accounts import logins
-from contests.accounts.login_addresses import note_login
+from contests.accounts.login_addresses import note_visit
 from contests.accounts.registration import awaiting_approval
 from contests.admin import menu, search
 from contests.admin.shared import one_path, row_contest
@@ -117,5 +117,5 @@ class WithContests(Contests):
     def awaits_approval(self, account: Any) -> bool:
         return awaiting_approval().filter(pk=account.pk).exists()
 
-    def note_login(self, request: HttpRequest, account: Any) -> None:
-        note_login(request, account)
+    def note_visit(self, request: HttpRequest, account: Any, contest: str) -> None:
+        note_visit(request, account, contest)

@@ -18,7 +18,6 @@ from config.shared.errors import Unconfirmed
 from config.shared.limit import is_for_single_contests
 from config.shared.signing import signed
 from contests import visibility
-from contests.accounts.login_addresses import note_login
 from contests.api.base import ContestViewSet, is_operator, only_of
 from contests.api.changes import change_if_confirmed, change_times
 from contests.api.new_contest import ActivityChangeSerializer, NewActivitySerializer, new_times
@@ -193,8 +192,6 @@ def _document(request: Request, seen: visibility.Seen) -> Any:
 def _enrol(request: Request, slug: str) -> Response:
     participant, created = visibility.enrol(account(request), slug, everything=is_operator(request, VIEW), only=only_of(request))
     note_commit(request)
-    if created:
-        note_login(request._request, account(request), contest=participant.activity)
     status = HTTPStatus.CREATED if created else HTTPStatus.OK
     return Response(EnrolmentDocument(participant).data, status=status)
 

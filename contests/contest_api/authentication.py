@@ -13,7 +13,6 @@ from django.http import HttpRequest
 from django.utils.crypto import salted_hmac
 
 from config.shared.accounts.demo_passwords import is_local
-from contests.accounts.login_addresses import note_login
 from contests.accounts.logins import account_named
 from contests.contest_api.keys import find_key
 from contests.models import ApiKey
@@ -24,8 +23,6 @@ Login = ApiKey | ApiToken | User | None
 
 REMEMBERED_SECONDS = 60
 """A client that polls would otherwise keep a processor busy with hashing its password."""
-NOTED_SECONDS = 600
-"""Such a client logs in with every request. Its address is noted only this often."""
 WRONG = "Wrong name or password. A tool needs a key from the contest's settings as its password."
 
 
@@ -66,6 +63,4 @@ def _account(request: HttpRequest, name: str, password: str) -> User:
     if not isinstance(user, User) or user.is_staff:
         raise Unauthenticated(WRONG)
     cache.set(key, user.password, REMEMBERED_SECONDS)
-    if cache.add(f"noted:{key}", True, NOTED_SECONDS):
-        note_login(request, user)
     return user

@@ -11,6 +11,7 @@ from rest_framework.permissions import SAFE_METHODS
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from contests.accounts.login_addresses import note_visit
 from contests.contest_api.authentication import Login, login_of
 from contests.contest_api.formats import Document
 from contests.contest_api.readers import Reader, reader_of
@@ -66,7 +67,11 @@ class ContestApiView(ApiViewSet):
 
     @cached_property
     def reader(self) -> Reader:
-        return reader_of(self.login, self.kwargs["slug"])
+        reader = reader_of(self.login, self.kwargs["slug"])
+        if reader.team:
+            account = self.login.user if isinstance(self.login, ApiToken) else self.login
+            note_visit(self.request._request, account, self.kwargs["slug"])
+        return reader
 
     @cached_property
     def view(self) -> View:

@@ -54,7 +54,7 @@ PROFILE_COLUMNS = ("external_id", *SCHOOL_FIELDS)
 NEEDS_PASSWORD = "new account, gets a generated password"
 GETS_CODE = "gets a personal code"
 REGISTERED = "uses an account that somebody registered: check that it is this team's"
-UNTOLD = "joins; gets an account if there is none of this name, else keeps its own password"
+NOT_OURS = "uses an account that is not yours, whose owner can then open this contest: choose another login unless you know them"
 FOUND_LATE = "the account existed already and keeps its password"
 
 
@@ -71,8 +71,8 @@ def mark_of(lines: Iterable[Line]) -> str:
 def check(activity: UUID, lines: list[Line], *, only: Limit | None = None, allow_weak: bool = False, with_codes: bool = False) -> None:
     """Add to each line the faults and notes that only the accounts and the activity know. A few queries for any number.
 
-    `only` is the limit of whoever asks: of an account that never took part there nothing is told,
-    not even that there is one. `with_codes`: each new team gets a personal code in place of an account.
+    `only` is the limit of whoever asks: of an account that never took part there, she learns only
+    that it exists. `with_codes`: each new team gets a personal code in place of an account.
     """
     # With codes, a login names no account outside this contest.
     spell_as_stored(lines, only=Limit(contests=frozenset([activity])) if with_codes else only)
@@ -102,7 +102,7 @@ def check(activity: UUID, lines: list[Line], *, only: Limit | None = None, allow
             line.faults.append("somebody outside your classes has this login: choose another, or let that pupil join with the code")
         elif user is None:
             line.faults += _faults_of_account(line, allow_weak=allow_weak)
-            line.note = UNTOLD if only is not None and not line.made_up else line.note if line.password else NEEDS_PASSWORD
+            line.note = line.note if line.password else NEEDS_PASSWORD
         elif user.is_staff and only is None:
             line.faults.append("this is an operator's account")
         else:
@@ -114,6 +114,7 @@ def check(activity: UUID, lines: list[Line], *, only: Limit | None = None, allow
     _check_codes(activity, lines)
     _mark_second_accounts([line for line in lines if line.login not in known and not line.gets_code], only)
     _mark_registered([line for line in lines if line.login not in there], namesakes)
+    _mark_unseen([line for line in lines if line.login not in there and not line.gets_code], namesakes, only, told=known)
     if sum(bool(line.password) for line in lines) > MOST_PASSWORDS:
         lines[-1].faults.append(f"more than {MOST_PASSWORDS} passwords in one table: divide it")
 
@@ -212,6 +213,24 @@ def _mark_registered(lines: list[Line], namesakes: Namesakes) -> None:
         line.note = REGISTERED
         if line.password:
             line.faults.append("somebody registered this login: choose another, or leave out the password if the account is this team's")
+
+
+def _mark_unseen(lines: list[Line], namesakes: Namesakes, only: Limit | None, *, told: Mapping[str, User]) -> None:
+    """Tell a limited operator of the accounts that are not hers, and of her own that take part in none of her contests."""
+    if only is None or only.contests:
+        return
+    ours = ownership.owned(namesakes.accounts, only)
+    for line in lines:
+        account = None if line.made_up else namesakes.meant_by(line.login)
+        if account is None:
+            continue
+        line.joins = True
+        if line.note == REGISTERED:
+            continue
+        if account.pk not in ours:
+            line.note = NOT_OURS
+        elif line.login not in told:
+            line.note = "uses this known account and its password"
 
 
 def _teams_elsewhere(usernames: list[str], only: Limit | None) -> dict[str, str]:

@@ -6,7 +6,7 @@ from contests.models.teams import Participant
 
 
 class LoginAddress(models.Model):
-    """One login of a team's account. Each contest of the account has its own row, which goes when that team is erased."""
+    """One visit of a team to its contest. The row goes when that team is erased."""
 
     team = models.ForeignKey(Participant, on_delete=models.CASCADE, related_name="logins")
     address = models.GenericIPAddressField()

@@ -8,6 +8,7 @@ from config.shared.limit import Limit, reaches
 from config.shared.turns import take_slug
 from contests.models import Activity, Assignment, VersionOrigin
 from contests.models.external_ids import keep_problem_id, problem_ids
+from contests.operator_sight import is_used_beyond
 from judging.models import FactsSupplement, JudgeImage, Lane, Problem, ProblemVersion, VersionFacts
 
 SLUG_LENGTH = 56
@@ -38,7 +39,24 @@ def unshare(task: Assignment) -> None:
     organization = task.round.activity.organization_id or shared.organization
     if organization == shared.organization and not shared.assignments.exclude(id=task.id).exists():
         return
-    keep_problem_id(task, problem_ids(task.round.activity)[task.id])  # the copy gets another short name
+    _move_to_copy([task], shared, organization)
+
+
+def kept_within(problem: UUID, limit: Limit | None) -> Problem:
+    """Return the problem that an operator with this limit may change in its place, in the caller's transaction.
+
+    If others use it too, that is a copy to which her own contests move. The others' rows stay as they are.
+    """
+    shared = Problem.objects.select_for_update().get(id=problem)
+    if limit is None or not is_used_beyond(problem, limit):
+        return shared
+    own = shared.assignments.filter(limit.on_contest("round__activity"))
+    return _move_to_copy(list(own), shared, shared.organization)
+
+
+def _move_to_copy(tasks: list[Assignment], shared: Problem, organization: UUID | None) -> Problem:
+    for task in tasks:
+        keep_problem_id(task, problem_ids(task.round.activity)[task.id])  # the copy gets another short name
     columns = {**Problem.objects.values().get(id=shared.id), "organization": organization, "slug": free_slug(organization, shared.slug)}
     own = Problem.objects.create(**{name: value for name, value in columns.items() if name not in {"id", "created_at"}})
     images: dict[UUID | None, JudgeImage] = {old.id: _copy_image(old, own) for old in shared.images.all()}
@@ -61,9 +79,11 @@ def unshare(task: Assignment) -> None:
     for supplement in FactsSupplement.objects.filter(facts__version__problem=shared):
         supplement.facts_id = copies[supplement.facts_id].id
         supplement.save(force_insert=True)
-    Assignment.objects.filter(id=task.id).update(problem=own, version=copies.get(task.version_id))
-    Lane.objects.filter(id=task.lane_id).update(problem=own, version=copies.get(task.version_id))
-    task.refresh_from_db()
+    for task in tasks:
+        Assignment.objects.filter(id=task.id).update(problem=own, version=copies.get(task.version_id))
+        Lane.objects.filter(id=task.lane_id).update(problem=own, version=copies.get(task.version_id))
+        task.refresh_from_db()
+    return own
 
 
 def _copy_image(image: JudgeImage, problem: Problem) -> JudgeImage:

@@ -34,6 +34,8 @@ from config.shared.pages.theme import THEMES
 from contests.serving.batches import Answers, Batches, Turns
 
 T = TypeVar("T")
+Caller = tuple[str, str]
+"""A session, and the address of its client."""
 
 PREFIX, ALONE = "/contests/", {"/", "/login"}
 """The pages that strangers can open."""
@@ -164,11 +166,11 @@ class SharedPages:
         app: Wsgi,
         pool: Executor,
         *,
-        newcomers: Callable[[str, list[str]], list[str | None]],
+        newcomers: Callable[[str, list[Caller]], list[str | None]],
         is_crowded: Callable[[], bool] = lambda: False,
         updates: Updates | None = None,
     ) -> None:
-        """`app` renders the pages, in threads of this pool. `newcomers` returns their names for a contest and some sessions."""
+        """`app` renders the pages, in threads of this pool. `newcomers` returns their names for a contest and some callers."""
         self._app = app
         self._pool = pool
         self._names = newcomers
@@ -181,7 +183,7 @@ class SharedPages:
             self._rendered, rests=RESTS, turns=turns, is_urgent=lambda variant: variant.for_newcomers
         )
         # Every team's request for a page begins with this.
-        self._newcomers: Batches[str, str, str | None] = Batches(self._names_of, rests=RESTS, turns=turns, is_urgent=lambda _: True)
+        self._newcomers: Batches[str, Caller, str | None] = Batches(self._names_of, rests=RESTS, turns=turns, is_urgent=lambda _: True)
 
     async def answer(self, scope: Scope) -> Answer | None:
         """Return the answer to a request for a shared page; None for any other request."""
@@ -204,14 +206,15 @@ class SharedPages:
 
     async def _for_newcomer(self, scope: Scope, request: HttpRequest, session: str) -> Answer | None:
         place, is_gone = OF_NEWCOMERS.fullmatch(scope["path"]), _gone(scope)
-        name = await self._newcomers.ask(place["contest"], session, is_gone=is_gone) if place else None
+        address, _ = scope.get("client") or ("", 0)
+        name = await self._newcomers.ask(place["contest"], (session, address), is_gone=is_gone) if place else None
         if name is None:
             return None
         page = await self._pages.ask(Variant.of(scope, request, for_newcomers=True), Reader(), is_gone=is_gone)
         return page.filled(request, name=name) if page else None
 
-    async def _names_of(self, contest: str, sessions: list[str]) -> Answers[str | None]:
-        return Answers(*await self._in_thread(partial(self._names, contest, sessions)))
+    async def _names_of(self, contest: str, callers: list[Caller]) -> Answers[str | None]:
+        return Answers(*await self._in_thread(partial(self._names, contest, callers)))
 
     async def _rendered(self, variant: Variant, readers: list[Reader]) -> Answers[Page | None]:
         if page := self._kept_page(variant):

@@ -16,6 +16,7 @@ from config.shared.pages.blanks import Blank, is_for_newcomers
 from config.shared.pages.refusals import LoginNeeded
 from config.shared.prepared import Parameter, prepared
 from contests.access import Access, Phase, Role, Window, access_to, window_of
+from contests.accounts.login_addresses import note_visit
 from contests.models import Activity, Assignment, Interruption, Participant, countdown_pause_of, options_of
 from contests.models.practice import is_only_practice
 from contests.scoreboard.board import Board, board_of
@@ -213,6 +214,7 @@ def viewer_of(request: HttpRequest, slug: str) -> Viewer:
         return _viewer(contest, _role_of(user, contest), None)
     (team,) = teams
     team.activity = contest
+    note_visit(request, user, contest.slug)
     return _viewer(contest, Role.TEAM, team)
 
 

@@ -7,14 +7,12 @@ from urllib.parse import urlsplit
 
 from django.conf import settings
 from django.contrib.auth.models import User
-from django.core.cache import cache
 from django.http import HttpRequest
 from rest_framework.authentication import BaseAuthentication
 from rest_framework.permissions import SAFE_METHODS
 from rest_framework.request import Request
 
 from config.shared.accounts.login import unless_published
-from config.shared.contests import contests
 from config.shared.database import prepared_cursor
 from judging.api import tokens
 from judging.errors import CrossSite, Unauthenticated
@@ -30,7 +28,6 @@ FROM judge_authenticate(%s)
 """
 _RUNNER = ("id", "product", "problem_types", "external", "tags", "state", "languages", "features", "withdrawn", "room_mib", "lacks_sandbox")
 """The columns that are read of the runner, in the order of the model's fields, as from_db needs them."""
-ADDRESS_NOTED_SECONDS = 600
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,7 +83,6 @@ class TokenLogin(BaseAuthentication):
         if token is None:
             return None
         tokens.note_use(token, token.now)
-        _note_address(request._request, token)
         return account_of(token), token
 
     def authenticate_header(self, request: Request) -> str:
@@ -116,13 +112,6 @@ def api_token_of(request: HttpRequest) -> Any:
     if ended := tokens.why_ended(token, token.now):
         raise Unauthenticated(f"This token no longer works: {ended}.")
     return token
-
-
-def _note_address(request: HttpRequest, token: ApiToken) -> None:
-    """A token never logs in, but an exam's jury must still see from where a team works."""
-    key = f"noted:{token.id}:{request.META.get('REMOTE_ADDR')}"
-    if cache.add(key, True, ADDRESS_NOTED_SECONDS):
-        contests().note_login(request, token.user)
 
 
 class SessionLogin(BaseAuthentication):

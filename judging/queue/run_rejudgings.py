@@ -103,7 +103,9 @@ def _opened(locked: LockedThread, row: RejudgingItem) -> dict[str, object]:
     if urgent and batch.aside and any(other.submission == row.submission_id for other in locked.jobs.values()):
         # An urgent attempt can displace the one that it follows. Discard would then leave no verdict.
         urgent, chosen = False, Priority.URGENT
-    open_job(locked, row.submission, job=job, attempt=attempt, urgent=urgent, actor=batch.by, reason=batch.reason, priority=chosen)
+    # The operator's words stay with the rejudging. They can name a team, or another organizer's contest.
+    reason = f"rejudging {batch.id}" if batch.by.startswith("user:") else batch.reason
+    open_job(locked, row.submission, job=job, attempt=attempt, urgent=urgent, actor=batch.by, reason=reason, priority=chosen)
     return {"state": ItemState.OPENED, "job": job, "before": before.job if before else None}
 
 
@@ -122,7 +124,7 @@ def _end_some(batch: Rejudging, most: int) -> int:
     states = OPEN if batch.aside else {JobState.QUEUED}
     with one_read():
         jobs = list(Job.objects.filter(id__in=batch.items.filter(job__isnull=False).values("job"), state__in=states)[:most])
-    by, reason = batch.settled_by or batch.by, f"the rejudging was cancelled: {batch.reason}"
+    by, reason = batch.settled_by or batch.by, "the rejudging was cancelled"
     each_safely([job.id for job in jobs], lambda job: ended(job, by=by, reason=reason), of="rejudging")
     if not jobs:
         with one_transaction():

@@ -51,6 +51,7 @@ EXCEPTIONS = (
     "tests/contests/admin/test_helper_roles.py",
     "tests/contests/admin/test_matrix.py",
     "tests/contests/admin/test_scope.py",
+    "tests/contests/admin/test_two_organizers.py",
     "tests/contests/api/test_foreign.py",
     "tests/contests/colleagues/test_every_address.py",
     "tests/contests/problems/test_life_of_a_problem.py",

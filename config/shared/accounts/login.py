@@ -71,7 +71,6 @@ class LoginPolicy:
             if account.is_staff:
                 request.session.set_expiry(settings.OPERATOR_SESSION)
             remember_browser(response, account)
-            contests().note_login(request, account)
         return response
 
 

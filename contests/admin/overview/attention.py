@@ -228,4 +228,7 @@ def _on_hold(contest: Activity) -> Iterator[Matter]:
     for one in held_rejudgings(contest).filter(state=RejudgingState.OPEN).exclude(id__in=unfinished):
         address = reverse("jury_rejudging", args=[contest.slug, one.id])
         words = f"“{one.reason[:80]}” is on hold. Apply it or discard it."
+        # The reader may be limited to this contest, and the reason can be about another.
+        if one.items.exclude(submission__lane__assignment__round__activity=contest).exists():
+            words = "It is on hold, and has other contests too. An operator of all of them can apply or discard it."
         yield Matter(f"rejudging {one.id}", "A rejudging waits for you:", words, "Look at its effect", address, red=False, icon="replay")

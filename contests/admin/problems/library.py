@@ -1,7 +1,6 @@
 """The library: problems and their immutable versions."""
 
 from collections.abc import Iterable, Sequence
-from functools import partial
 from typing import Any
 
 from django import forms
@@ -16,20 +15,20 @@ from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin import html
-from config.shared.admin.action_views import Secret
+from config.shared.admin.action_views import Redirect, Secret
 from config.shared.admin.confirmation import ConfirmWarningsMixin, agrees_to_all
 from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.filters import SeenSelectFilter
 from config.shared.admin.forms import NoteForm, ReasonForm
 from config.shared.admin.merging import MergingModelForm
-from config.shared.admin.options import BaseAdmin, ReadOnlyAdmin
+from config.shared.admin.options import ReadOnlyAdmin
 from config.shared.signing import actor
 from contests.admin.problems.verifications import TONES, OwnHistoryMixin, VerifyVersionForm
 from contests.admin.shared.one_path import change_from
-from contests.admin.shared.page import sight_of
+from contests.admin.shared.page import limit_in, sight_of
 from contests.admin.shared.row_contest import contests_changed_by
 from contests.problems.own_types import is_own_type
-from contests.problems.sharing import contests_with
+from contests.problems.sharing import contests_with, kept_within
 from judging import verification
 from judging.channel import tokens
 from judging.errors import ImageUnusable
@@ -95,7 +94,10 @@ class NewVersionForm(ConfirmWarningsMixin, ReasonForm):
 
     def get_summary(self) -> Iterable[object]:
         """Yield the contests that get the new version."""
-        following = self.obj.assignments.filter(version=None).values_list("round__activity__title", flat=True)
+        uses = self.obj.assignments.filter(version=None)
+        if limit := limit_in(self.request):
+            uses = uses.filter(limit.on_contest("round__activity"))
+        following = uses.values_list("round__activity__title", flat=True)
         for title in sorted(set(following)):
             yield f"{title} shows the new statement and judges by the new tests at once."
         if len(following) > 1:
@@ -177,7 +179,7 @@ class ProblemForm(MergingModelForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        if "title" in self.fields and (contests := contests_with(self.instance.id)):
+        if "title" in self.fields and (contests := contests_with(self.instance.id, only=limit_in(self.request))):
             self.fields["title"].help_text = escape(f"A change here holds in {', '.join(contest.title for contest in contests)}.")
 
     def clean_problem_type(self) -> str:
@@ -191,7 +193,7 @@ class ProblemForm(MergingModelForm):
 
 
 @admin.register(Problem)
-class ProblemAdmin(BaseAdmin):
+class ProblemAdmin(OwnHistoryMixin):
     """The problems that contests choose from."""
 
     form = ProblemForm
@@ -217,6 +219,10 @@ class ProblemAdmin(BaseAdmin):
         """Give a new problem to the organization of its author."""
         if not change:
             obj.organization = self.organization(request)
+        elif form.changed_data:
+            own = kept_within(obj.id, self.limit(request))
+            if own.id != obj.id:
+                obj.id, obj.slug = own.id, own.slug
         super().save_model(request, obj, form, change)
         if change and "problem_type" in form.changed_data:
             # Its packages were read as another type. No queue has used them, or the type could not be changed.
@@ -233,7 +239,7 @@ class ProblemAdmin(BaseAdmin):
         variant=ActionVariant.PRIMARY,
         atomic=False,
     )
-    def publish(self, request: HttpRequest, problem: Problem, form: NewVersionForm) -> str:
+    def publish(self, request: HttpRequest, problem: Problem, form: NewVersionForm) -> str | Redirect:
         package: UploadedFile | None = form.cleaned_data["package"]
         image: Any = form.cleaned_data.get("image")
         name = (package.name if package else None) or "package.zip"
@@ -244,13 +250,20 @@ class ProblemAdmin(BaseAdmin):
             if present not in {None, new}:
                 remedy = f"Build it with --platform linux/{present}, or allow another architecture."
                 raise ImageUnusable(f"The image is for {new}. {remedy}")
-        props = form.cleaned_data["props"]
-        add = partial(problem_versions.add_version, problem.id, package=kept, props=props, facts=form.facts, image=taken)
+
+        def add() -> ProblemVersion:
+            own = kept_within(problem.id, self.limit(request))
+            own_image = own.images.get(digest=taken.digest) if taken else None
+            return problem_versions.add_version(own.id, package=kept, props=form.cleaned_data["props"], facts=form.facts, image=own_image)
+
         made = change_from(request, contests_changed_by(problem), add)
         for note in form.notes[:MOST_NOTES]:
             messages.warning(request, note)
         if len(form.notes) > MOST_NOTES:
             messages.warning(request, f"There are {len(form.notes) - MOST_NOTES} more notes on the package.")
+        if made.problem_id != problem.id:
+            words = f"Your contests now use the copy {made.problem.slug}, which has version {made.number}."
+            return Redirect(words, html.page_of(made.problem))
         return f"{problem.slug} has version {made.number} now."
 
     @dialog_action(
@@ -264,6 +277,7 @@ class ProblemAdmin(BaseAdmin):
         is_available=lambda row: row.problem_type == IMAGE_TYPE,
     )
     def image_key(self, request: HttpRequest, problem: Problem, form: NoteForm) -> Secret:
+        problem = kept_within(problem.id, self.limit(request))
         words = f"Push the image to {request.get_host()}/{problem.id} with this key. It is good for 24 hours."
         return Secret(words, tokens.mint_push(actor(request), problem=problem.id))
 

@@ -2,10 +2,12 @@
 
 from collections.abc import Iterable
 from typing import Any
+from uuid import UUID
 
 from django import forms
 from django.conf import settings
 from django.contrib import admin
+from django.db.models import Q
 from django.http import HttpRequest
 from unfold.contrib.filters.admin import ChoicesCheckboxFilter
 from unfold.enums import ActionVariant
@@ -28,7 +30,7 @@ from judging.capacity.why_waiting import Need, strength
 from judging.errors import Refusal
 from judging.json_documents import compact
 from judging.markup.json_preview import JsonField
-from judging.models import Lane, PromiseState, Verification, VerificationState
+from judging.models import Lane, Problem, ProblemVersion, PromiseState, Verification, VerificationState
 from judging.text import many
 from judging.verification import Preview, Wanted
 from runners.admin.pool_choice import PoolChoiceMixin
@@ -77,8 +79,9 @@ class VerifyVersionForm(PoolChoiceMixin):
     def _used_last(self) -> Lane | None:
         lanes = Lane.objects.filter(problem=self.obj.problem_id, verification=None)
         limit = limit_in(self.request)
-        if limit and is_for_single_contests(limit):
-            lanes = lanes.filter(limit.on_contest("assignment__round__activity"))
+        if limit:
+            inside = limit.on_contest("assignment__round__activity")
+            lanes = lanes.filter(inside if is_for_single_contests(limit) else inside | Q(assignment=None))
         # The lanes of runs and of generated tests have other types.
         return lanes.filter(problem_type=self.obj.problem.problem_type).order_by("-id").first()
 
@@ -120,13 +123,19 @@ def in_words(found: Preview) -> str:
     return f"{told} {found.unknown} more will not be judged: the language is unknown." if found.unknown else told
 
 
+def _problem_of(row: Problem | ProblemVersion | Verification) -> UUID:
+    if isinstance(row, Problem):
+        return row.id
+    return row.problem_id if isinstance(row, ProblemVersion) else row.version.problem_id
+
+
 class OwnHistoryMixin(BaseAdmin):
-    """Of the pages of what several classes can have. A colleague reads only her own lines of their history."""
+    """Of the pages of what several classes can have. An operator who shares a problem reads only her own lines of their history."""
 
     def history_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> Any:
         answer = super().history_view(request, object_id, extra_context)
         entries = getattr(answer, "context_data", {}).get("action_list")
-        if entries and not sight_of(request).sees_the_site:
+        if entries and sight_of(request).shares(_problem_of(answer.context_data["object"])):
             entries.object_list = [entry for entry in entries if entry.user_id == request.user.pk]
         return answer
 
@@ -173,7 +182,7 @@ class VerificationAdmin(OwnHistoryMixin, SearchByIdMixin, ReadOnlyAdmin):
             "settled_by": names[obj.settled_by].name if obj.settled_by else "",
             "found": found,
             "rows": [(each, ROW_TONES[PromiseState(each.item.state)]) for each in found.rows],
-            "config": obj.lane.config,
+            "config": obj.lane.config if obj.by else "",
         }
 
     @dialog_action(
@@ -187,7 +196,7 @@ class VerificationAdmin(OwnHistoryMixin, SearchByIdMixin, ReadOnlyAdmin):
     )
     def cancel(self, request: HttpRequest, obj: Verification, form: ReasonForm) -> str:
         sight = sight_of(request)
-        if not sight.sees_the_site and obj.by != sight.actor:
-            raise Refusal("Somebody else began this check. It may be for another class.")
+        if sight.shares(obj.version.problem_id) and obj.by != sight.actor:
+            raise Refusal("Somebody else began this check. It may be for another contest.")
         verification.cancel(obj.id, by=actor(request))
         return "No more solutions are tried."

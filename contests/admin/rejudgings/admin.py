@@ -5,7 +5,7 @@ from functools import cached_property
 from typing import Any
 
 from django.contrib import admin
-from django.db.models import Exists, OuterRef, Q
+from django.db.models import Q
 from django.http import HttpRequest
 from django.urls import reverse
 from unfold.contrib.filters.admin import ChoicesCheckboxFilter
@@ -23,11 +23,12 @@ from config.shared.signing import actor
 from contests.admin.rejudgings import views
 from contests.admin.rejudgings.effects import changed_scores
 from contests.admin.shared.with_jury_page import JuryPageMixin
+from contests.operator_sight import rejudgings_within
 from contests.submissions.outdated_rejudgings import warning_of
 from contests.submissions.rejudgings import discard
 from judging import rejudging
 from judging.markup.pieces import verdict_name
-from judging.models import Rejudging, RejudgingItem, RejudgingState
+from judging.models import Rejudging, RejudgingState
 from judging.text import many
 
 
@@ -77,7 +78,6 @@ class RejudgingAdmin(JuryPageMixin, SearchByIdMixin, ReadOnlyAdmin):
     change_form_template = "operators/rejudgings/detail.html"
     list_display: Any = ["name", "now", "how", "made"]
     list_filter: Any = [("state", ChoicesCheckboxFilter)]
-    organization_path = "organization"
     when_empty = "Filter the submissions or tick some, then rejudge them: it is listed here with its progress."
     actions_detail = ["apply", "undo", "cancel"]
 
@@ -88,11 +88,7 @@ class RejudgingAdmin(JuryPageMixin, SearchByIdMixin, ReadOnlyAdmin):
 
     def get_limit_filter(self, limit: Limit) -> Q | None:
         """Leave out a rejudging that also has submissions outside the limit's contests."""
-        if not limit.contests:
-            return super().get_limit_filter(limit)
-        items = RejudgingItem.objects.filter(rejudging=OuterRef("pk"))
-        inside = limit.on_contest("submission__lane__assignment__round__activity")
-        return Q(Exists(items.filter(inside)), ~Exists(items.exclude(inside)))
+        return rejudgings_within(limit)
 
     def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
         return {"title": f"Rejudging: {obj.reason}"[:120], **views.facts_of(request, obj, rejudging.compare(obj))}

@@ -21,7 +21,7 @@ from config.shared.pages.not_done import FormResponse
 from config.shared.signing import actor
 from contests.access import EVERYTHING
 from contests.admin.rejudgings.effects import Attempts, attempts_around, changed_cells, counts_already, rankings_around
-from contests.admin.shared.page import contest_page, shown
+from contests.admin.shared.page import contest_page, shown, sight_of
 from contests.admin.submissions.list_view import filters, narrowed
 from contests.admin.submissions.rejudge_dialogs import organization_for, rejudging_warnings
 from contests.admin.submissions.rows import contest_time
@@ -134,6 +134,7 @@ def listed(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """List the rejudgings of a contest."""
     opened = Count("items", filter=~Q(items__state=ItemState.SKIPPED), distinct=True)
     found = list(rejudgings_of(viewer.contest).annotate(size=opened).order_by("-created_at", "-id")[:MOST_LISTED])
+    sight_of(request).redact_rejudgings(found)
     names = actors(each.by for each in found)
     rows = [(each, STATES[RejudgingState(each.state)], names[each.by].name) for each in found]
     return shown(request, "operators/rejudgings/list.html", viewer, "Rejudgings", rows=rows)
@@ -180,6 +181,7 @@ def page(request: HttpRequest, viewer: Viewer, batch: UUID) -> HttpResponse:
     if found is None:
         raise Http404
     board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
+    sight_of(request).redact_rejudgings([found])
     attempts = attempts_around(found)
     before, after = rankings_around(viewer.contest, found, attempts)
     moves = list(_moves(before, after))

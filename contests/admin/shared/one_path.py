@@ -11,6 +11,7 @@ from django.contrib import messages
 from django.http import HttpRequest
 
 from config.shared.admin.confirmation import agrees_to_all
+from config.shared.limit import reaches
 from config.shared.pages.not_done import note_question
 from contests.changes.effects import Effects, mark_of, sentences_of
 from contests.changes.path import EffectsUnconfirmed, make_change
@@ -36,10 +37,11 @@ class Question:
     def contests(self) -> list[tuple[str, list[str]]]:
         """Return the sentences about each contest, with its title if there are several."""
         with_points = self.request.user.has_perm("judging.view_submission")
-        is_one = len(self.effects) == 1
         limit = limit_of(self.request.user)
+        effects = [one for one in self.effects if reaches(limit, one.contest)]
+        is_one = len(effects) == 1
         found = []
-        for one in self.effects:
+        for one in effects:
             sentences = list(sentences_of(one, limit=limit, with_points=with_points))
             found.append(("" if is_one else one.contest.title, sentences))
         return found

@@ -214,6 +214,7 @@ def _judgings(sent: ContestSubmission, problem: Problem | None, now: datetime, s
     jobs = {job.id: job for job in sent.submission.jobs.all()}
     versions = dict(ProblemVersion.objects.filter(id__in={job.version_id for job in jobs.values()}).values_list("id", "number"))
     asked = {item.job: item for item in RejudgingItem.objects.filter(job__in=jobs).select_related("rejudging")}
+    sight.redact_rejudgings(item.rejudging for item in asked.values())
     names = actors(item.rejudging.by for item in asked.values())
     for job in jobs.values():
         result, item, counts = getattr(job, "result", None), asked.get(job.id), job.id == sent.job_id

@@ -17,6 +17,7 @@ from config.shared.database import database_now
 from contests import publishing
 from contests.admin.problems.fitting import unfitting_matters
 from contests.admin.shared.export_notes import unsettled_notes
+from contests.admin.shared.page import sight_of
 from contests.matters import Matter
 from contests.models import Activity
 from contests.models.options import is_class
@@ -107,7 +108,9 @@ class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
         ready = self.ready
         yield f"{many(ready.judged, 'submission')} with a result, {ready.unjudged} without."
         yield f"{many(ready.open, 'job')} not over yet." if ready.open else "Every job is over."
-        for one in publishing.held_rejudgings(self.obj):
+        on_hold = list(publishing.held_rejudgings(self.obj))
+        sight_of(self.request).redact_rejudgings(on_hold)
+        for one in on_hold:
             yield html.part("publishing/operators/on_hold.html", contest=self.obj, rejudging=one)
         if ready.unsettled:
             settlement = settlement_of(self.obj, now=database_now())

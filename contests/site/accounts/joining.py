@@ -11,7 +11,6 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
 from contests.accounts import joining, personal_codes
-from contests.accounts.login_addresses import note_login
 from contests.errors import EnrolmentClosed
 from contests.models import Activity
 from contests.site import contest as contest_pages
@@ -84,7 +83,6 @@ class Join(AccountPage):
         except EnrolmentClosed as refusal:
             form.add_error("code" if form.personal_code else "name", refusal.detail)
             return self.form_invalid(form)
-        note_login(self.request, self.account, contest=joined)
         return redirect("contest", joined.slug)
 
 

@@ -194,8 +194,9 @@ def _notes(subject: Subject) -> Iterator[str]:
     assignment, opened = subject.draft.assignment, subject.opened
     if assignment is None:
         return
-    others = [contest.title for contest in contests_with(assignment.problem_id) if contest.id != subject.draft.contest.id]
-    if others:
+    contest = subject.draft.contest
+    others = [other for other in contests_with(assignment.problem_id) if other != contest]
+    if any(other.organization_id == contest.organization_id for other in others):
         yield "Other contests have this problem too. They keep it as it is."
     if assignment.statement_pdfs.filter(language__in=["", opened.language]).exists():
         yield "An uploaded PDF is shown in place of this text. To remove it, choose Upload statement on the problem's page."

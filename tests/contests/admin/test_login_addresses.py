@@ -4,6 +4,7 @@ import base64
 from datetime import timedelta
 
 import pytest
+from django.contrib.auth.models import User
 from django.test import Client
 
 from config.shared.database import database_now
@@ -23,20 +24,26 @@ def noted(team, address, *, days_ago=0.0):
     LoginAddress.objects.create(team=team, address=address, at=database_now() - timedelta(days=days_ago))
 
 
-def test_every_way_in_notes_the_address_and_a_wrong_password_does_not(cup):
+def test_every_way_into_a_contest_notes_the_address_and_a_login_alone_does_not(cup):
+    cup.at("running")
     code = as_class(cup).activity.options.joining_code
     ParticipantFactory(activity=cup.activity, name="Voles", user=UserFactory(username="voles", password=PASSWORD))
     basic = {"Authorization": "Basic " + base64.b64encode(f"voles:{PASSWORD}".encode()).decode()}
 
-    Client(REMOTE_ADDR="192.0.2.1").post("/login", {"username": "voles", "password": PASSWORD}, headers={"X-Forwarded-For": "192.0.2.99"})
-    Client(REMOTE_ADDR="192.0.2.2").post("/login", {"username": "voles", "password": "wrong"})
-    Client(REMOTE_ADDR="2001:db8::3").post("/api/v1/identity/login", {"email": "voles", "password": PASSWORD}, "application/json")
+    ParticipantFactory(user=User.objects.get(username="voles"), name="Listed by a stranger")
+    login = {"username": "voles", "password": PASSWORD}
+
+    browser = Client(REMOTE_ADDR="192.0.2.1", headers={"X-Forwarded-For": "192.0.2.99"})
+    browser.post("/login", login)
+    browser.get("/contests/cup")
+    Client(REMOTE_ADDR="192.0.2.2").post("/login", login)
+    browser.get("/api/v1/activities/cup", REMOTE_ADDR="2001:db8::3")
     for address in ("192.0.2.4", "192.0.2.4", "192.0.2.5"):
-        Client(REMOTE_ADDR=address).get("/api/contests", headers=basic)
+        Client(REMOTE_ADDR=address).get("/api/contests/cup", headers=basic)
     Client(REMOTE_ADDR="192.0.2.6").post(
-        "/join", {"code": code, "name": "Newts", "username": "newts", "password1": PASSWORD, "password2": PASSWORD}
+        "/join", {"code": code, "name": "Newts", "username": "newts", "password1": PASSWORD, "password2": PASSWORD}, follow=True
     )
-    logged_in(UserFactory()).post("/join", {"code": code, "name": "Toads"}, REMOTE_ADDR="192.0.2.7")
+    logged_in(UserFactory()).post("/join", {"code": code, "name": "Toads"}, REMOTE_ADDR="192.0.2.7", follow=True)
 
     assert list(LoginAddress.objects.order_by("id").values_list("team__name", "address")) == [
         ("Voles", "192.0.2.1"),

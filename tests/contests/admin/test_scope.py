@@ -325,7 +325,8 @@ def test_a_roster_tells_nothing_of_accounts_elsewhere(houses):
     seen = take_in()
     take_in(sure="on")
 
-    assert seen.count("joins; gets an account if there is none of this name") == 3
+    assert seen.count("uses an account that is not yours") == 2
+    assert "theirs cup" not in seen
     assert "takes part already" in seen
     assert "operator" not in seen.split("Nothing is saved yet")[0]
     assert Participant.objects.filter(activity=ours.activity).count() == 4

@@ -12,7 +12,7 @@ from django.urls import reverse
 
 from config.shared.database import database_now
 from contests.access import Feedback, Role
-from contests.accounts.login_addresses import note_login
+from contests.accounts.login_addresses import note_visit
 from contests.comments import changes
 from contests.gradebook.grades import give_grade
 from contests.lines import Place
@@ -136,7 +136,7 @@ def planted(cup, rf) -> Planted:
     cup.at("running")
     ContestOptions.objects.create(activity=cup.activity, kind="class", runs=True, model_solutions=True, feedback=Feedback.FAILED_TEST)
     teacher, pupil = logged_in(StaffFactory(role="administrator")), cup.browser(Role.TEAM)
-    note_login(rf.get("/", REMOTE_ADDR=PLANTED["login address"]), cup.ravens.user)
+    note_visit(rf.get("/", REMOTE_ADDR=PLANTED["login address"]), cup.ravens.user, "cup")
 
     sent = fail_two_secret_tests(cup)
     commented = ContestSubmission.objects.get(id=sent.id)

@@ -8,7 +8,7 @@ from django.core.cache import cache
 from django.db import connection
 from django.test import Client
 
-from contests.accounts import rate_limits, registration
+from contests.accounts import login_addresses, rate_limits, registration
 from contests.importing import participant_import
 from contests.models import Activity, ContestOptions, Participant, options_of
 from contests.models.logins import LoginAddress
@@ -106,7 +106,7 @@ def test_a_note_of_the_address_that_fails_fails_neither_joining_nor_a_login(cour
             cursor.execute("SET LOCAL statement_timeout = 1")
             cursor.execute("SELECT pg_sleep(5)")
 
-    monkeypatch.setattr(LoginAddress.objects, "bulk_create", too_slow)
+    monkeypatch.setattr(login_addresses, "_store", too_slow)
 
     joined = client.post("/join", PUPIL | {"code": CODE}, follow=True)
 

@@ -49,7 +49,7 @@ def test_a_team_starts_once_and_then_reads_what_was_kept_from_it(cup, clock):
     clarifications.announce(cup.activity, "Stripes count twice.", by="user:1")
     client = cup.browser(Role.TEAM)
     assert "You have 60 min from the moment you start." in words(client.get("/contests/cup"))
-    assert newcomers("cup", [client.session.session_key]) == ["Ravens"]
+    assert newcomers("cup", [(client.session.session_key, "")]) == ["Ravens"]
     with pytest.raises(ActivityClosed):
         cup.sent(cup.ravens)
 
@@ -61,7 +61,7 @@ def test_a_team_starts_once_and_then_reads_what_was_kept_from_it(cup, clock):
     assert client.get(API).json()["rounds"][0]["window"] == first["window"]
     assert texts(page, ".time-row .clock")[0].startswith("0:4")
     assert "Stripes count twice." in words(page)
-    assert newcomers("cup", [client.session.session_key]) == [None], "its pages are no longer those of the others"
+    assert newcomers("cup", [(client.session.session_key, "")]) == [None], "its pages are no longer those of the others"
     assert client.post("/contests/cup/parts/2/start").status_code == 404
 
 

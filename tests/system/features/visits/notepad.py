@@ -25,7 +25,7 @@ def write(text):
 
 
 def is_newcomer():
-    return newcomers("cup", [browser.session.session_key]) == ["Ravens"]
+    return newcomers("cup", [(browser.session.session_key, "")]) == ["Ravens"]
 
 
 assert 'href="/contests/cup/notepad"' in browser.get("/contests/cup").content.decode()
