@@ -10,11 +10,12 @@ from config.shared.admin.side_bar import MENU, Group, MenuEntry
 from config.shared.contests import ANSWERS
 from config.shared.registry import COMPANIONS, METRICS, PANELS, SERVICES, WARM_UP, Panel
 from contests.admin.answers import WithContests
+from contests.admin.overview.secrets import included_file_matters
 from contests.admin.runners.pools import judged_in_pool
 from contests.models import Activity, Assignment, Operator, Organization, PersonalTime
 from contests.models.options import is_class
 from contests.models.practice import is_only_practice
-from contests.registry import CONTEST_MENU, PERSONAL, STALE, ContestPage
+from contests.registry import CONTEST_MENU, MATTERS, PERSONAL, STALE, ContestPage
 from contests.scoreboard.warm_up import read_running_contests
 from contests.serving.service import OpenPages
 from contests.site.changed_results import changed_results
@@ -29,6 +30,7 @@ if not settings.FOR_RUNNERS:
 SERVICES.add(OpenPages)
 WARM_UP.add(read_running_contests)
 METRICS.add(TaskCollector())
+MATTERS.add(included_file_matters)
 
 PANELS.add(Panel("operators/pool", "operators/contest/in_pool.html", judged_in_pool))
 

@@ -15,6 +15,7 @@ from contests.models.options import is_class
 from contests.models.problems import PyPyByDefault
 from contests.models.teams import SCHOOL_FIELDS, CodeState, profile_of
 from contests.pools.routing import assign
+from contests.problems import hidden_output
 from contests.problems.packages import letter_at
 from contests.problems.trials import prove_later
 from contests.schedule.copied_times import AddParts, Shift
@@ -163,6 +164,9 @@ def copy_assignment(task: Assignment, part: Round, *, letter: str, position: int
     made = assign(part, task.problem, slug=letter, position=position, version=task.version, config=task.lane.config)
     Assignment.objects.filter(id=made.id).update(**{name: getattr(task, name) for name in PROBLEM_SETTINGS})
     keep_problem_id(made, external_id)
+    # A copy for practice follows its original.
+    if part.activity.original is None:
+        hidden_output.guard(made)
     if task.prefers_pypy:
         PyPyByDefault.objects.create(assignment=made)
     prove_later.defer(assignment=str(made.id))

@@ -1,13 +1,17 @@
 """Which problems hide from teams what their programs print. A program can print the files that its problem includes."""
 
+import hashlib
 from uuid import UUID
 
 from django.db.models import Q
 
 from contests.models import Assignment
-from contests.models.problems import HiddenOutput
+from contests.models.problems import CheckedWarnings, HiddenOutput, add_answers
 from contests.problems.statements import statement_of
-from judging.models import ProblemVersion, present_versions
+from judging.models import ProblemVersion, present_version, present_versions
+
+SHOWN = hashlib.sha256(b"shows output").hexdigest()
+"""Among a problem's answered warnings once the jury has chosen Show output. So the answer goes along with the problem."""
 
 
 def hides_output(assignment: UUID, version: ProblemVersion | None) -> bool:
@@ -28,6 +32,22 @@ def mark(assignment: Assignment) -> None:
 
 def unmark(assignment: Assignment) -> None:
     HiddenOutput.objects.filter(assignment=assignment).delete()
+    add_answers(assignment, [SHOWN])
+
+
+def unguarded_files(assignment: Assignment, version: ProblemVersion | None) -> tuple[str, ...]:
+    """Return the secret files that a program could print, unless the jury has decided to hide or to show the output."""
+    files = statement_of(version).secret_files if version else ()
+    if not files or hides_output(assignment.id, version):
+        return ()
+    is_answered = CheckedWarnings.objects.filter(assignment=assignment, digests__contains=[SHOWN]).exists()
+    return () if is_answered else files
+
+
+def guard(assignment: Assignment) -> None:
+    """Hide the output of a problem that has just got secret files."""
+    if unguarded_files(assignment, present_version(assignment)):
+        mark(assignment)
 
 
 def hiding_lanes(contest: UUID) -> frozenset[UUID]:

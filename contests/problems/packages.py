@@ -23,6 +23,7 @@ from contests.errors import ContestHasBegun, PackageRefused, ProblemInUse
 from contests.models import Activity, Assignment, Round, VersionOrigin
 from contests.models.problems import add_answers
 from contests.pools.routing import assign, configure, pin
+from contests.problems import hidden_output
 from contests.problems.own_types import is_own_type
 from contests.problems.sharing import free_slug, unshare
 from contests.problems.statements import oversized
@@ -244,6 +245,7 @@ def _replace(task: Assignment, package: Package, kept: StoredFile, *, props: str
     if task.version_id:
         pin(task.id, made)
     task.refresh_from_db()
+    hidden_output.guard(task)
 
 
 def read(content: IO[bytes], *, name: str, title: str = "", copies: Path | None = None) -> Package:
@@ -327,6 +329,7 @@ def add_new(contest: Activity, package: Package, kept: StoredFile, part: Round |
     letter = package.letter if keeps_letter else free
     task = assign(part, problem, slug=letter, position=_make_room(part, letter if keeps_letter else ""))
     add_answers(task, package.answers)
+    hidden_output.guard(task)
     if package.color:
         task.color = package.color
         task.save(update_fields=["color"])

@@ -134,6 +134,7 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
             return
         more = {name: cleaned_data[name] for name in ("slug", "position", "version", "submission_limit", "config")}
         made = routing.assign(cleaned_data[ROUND], cleaned_data[PROBLEM], **more)
+        hidden_output.guard(made)
         prove_later.defer(assignment=str(made.id))
         obj.__dict__.update(made.__dict__)
 
@@ -225,7 +226,7 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
         help_text="$Teams can read what their programs print, even in earlier submissions. "
         "A program could print the problem's included files and so reveal them.",
         form_submit_text="Show it",
-        is_available=lambda row: hidden_output.is_marked(row.id),
+        is_available=lambda row: hidden_output.is_marked(row.id) or bool(hidden_output.unguarded_files(row, present_version(row))),
     )
     def show_output(self, request: HttpRequest, assignment: Assignment, form: ReasonForm) -> str:
         hidden_output.unmark(assignment)

@@ -1,5 +1,6 @@
 """Take the parts for teams out of a package. A package can have gigabytes, so that is done when it is uploaded."""
 
+import filecmp
 import shutil
 import zipfile
 from collections.abc import Sequence
@@ -32,6 +33,7 @@ from runners.agent.packages.features import FUNCTION_CALLS
 from runners.agent.packages.formats import KINDS, unpacked
 from runners.agent.packages.icpc.limits import PackageLimits
 from runners.agent.packages.icpc.unit_tests import read_driver_settings
+from runners.agent.packages.standard_io.config import file_of
 from runners.agent.rules.findings import finding_of
 from runners.agent.rules.language_table import language_of
 
@@ -151,15 +153,29 @@ def _with_programs(statement: Statement, package: Any) -> Statement:
             statement = replace(statement, runs_unit_tests=True, own_program="grader")
             return replace(statement, test_libraries=tuple(package.cases[0].flags), unit_tests=_unit_tests(package))
         interactor, checker = metadata.interactive, package.validators or package.static_validator
-        included = [path.name for path in sorted(package.root.glob("include/*/**/*")) if path.is_file()]
+        beside = [path for path in sorted(package.root.glob("include/*/**/*")) if path.is_file()]
+        included = [path.name for path in beside]
         grader = package.grader or [name for name in included if not _gives_only_streams(name, package.root)]
         statement = replace(statement, has_token=_has_token(package.root), has_hidden_code=bool(package.hidden_code))
     else:
         interactor, checker, grader = package.config.interactor, package.config.checker, package.config.compiled_along
         included = list(package.config.compiled_along)
+        beside = [file_of(package.root, name) for name in included]
     name = "interactor" if interactor else "checker" if checker else "grader" if grader else ""
-    statement = replace(statement, included=tuple(dict.fromkeys(included)))
+    statement = replace(statement, included=tuple(dict.fromkeys(included)), secret_files=_secret_files(beside, package.root))
     return replace(statement, own_program=name, accepts_by_default=bool(checker) and not metadata)
+
+
+def _secret_files(included: Sequence[Path | None], root: Path) -> tuple[str, ...]:
+    """The content decides, because a sample grader for teams often has the name of the secret one."""
+    given = [path for path in root.glob("attachments/**/*") if path.is_file()]
+    secret = []
+    for path in included:
+        if path is None or not path.stat().st_size or _gives_only_streams(path.name, root):
+            continue
+        if not any(filecmp.cmp(path, other, shallow=False) for other in given):
+            secret.append(path.name)
+    return tuple(dict.fromkeys(secret))
 
 
 def _unit_tests(package: Any) -> UnitTests:

@@ -6,12 +6,14 @@ import json
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
+from config.shared.database import database_now
 from contests.access import Feedback
+from contests.admin.overview.secrets import included_file_matters
 from contests.importing import copying
 from contests.importing.problems import drop
 from contests.models import Assignment, ContestOptions
 from contests.pools.routing import assign
-from contests.problems import hidden_output
+from contests.problems import hidden_output, packages
 from contests.submissions.short_messages import shortened
 from judging.models import present_version
 from tests import factories
@@ -136,3 +138,24 @@ def test_the_mark_goes_along_with_the_problem(lesson, graded, jury):
     for part in (copy, from_library, dropped, graded.round):
         marked = Assignment.objects.filter(round=part, hidden_output__isnull=False)
         assert [problem.slug for problem in marked] == ["B"]
+
+
+@first_in_gate(("download", "is_hidden"), [("a sample grader", True), (f"{SECRET} = 1\n", False)])
+def test_a_new_problem_hides_output_unless_teams_can_download_its_grader(db, download, is_hidden):
+    files = SUM | {"include/python3/grader.py": f"{SECRET} = 1\n", "attachments/grader.py": download}
+
+    problem = packages.add(factories.RoundFactory().activity, io.BytesIO(dropping.archive(files)), name="graded.zip")
+
+    assert hidden_output.is_marked(problem.id) is is_hidden
+
+
+def test_the_overview_asks_about_a_stored_problem_until_the_jury_has_chosen(lesson, graded, jury):
+    def asked():
+        return [matter.bold for matter in included_file_matters(lesson.contest, database_now())]
+
+    assert asked() == ["A program can print grader.c of problem B."]
+
+    jury.post(f"/admin/contests/assignment/{graded.id}/show-output/", {"reason": "It has no secret"})
+    hidden_output.guard(graded)
+
+    assert (asked(), hidden_output.is_marked(graded.id)) == ([], False)
