@@ -64,9 +64,6 @@ def leaks_from(setup: Setup, neighbours: Mapping[UUID, Setup], *, now: datetime)
         there = contests.get(twin.contest)
         if there is None:
             continue
-        # One organizer must not learn which problems another keeps secret.
-        if there.setup.contest.organization_id != setup.contest.organization_id and not twin.shares_teams:
-            continue
         leaks = _leaks(there, twin.lane, here, twin.own_lane, shares_teams=twin.shares_teams, now=now)
         found[twin.own_lane] |= {leak._replace(place=Place(twin.contest, twin.lane)) for leak in leaks}
     return {lane: frozenset(leaks) for lane, leaks in found.items()}

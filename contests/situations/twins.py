@@ -7,6 +7,7 @@ from config.shared.database import prepared_cursor
 
 # A copy keeps the packages of all versions that its original had, so later edits on either side do not part them.
 # A copy for practice is left out: it shows no more than its original says. So are two contests that no account can both reach.
+# So are other organizers' contests: by listing a login, anybody could otherwise learn which problems they keep secret.
 _TWINS = """
 WITH own AS MATERIALIZED (
     SELECT a.lane_id, a.problem_id FROM contests_round r JOIN contests_assignment a ON a.round_id = r.id WHERE r.activity_id = %(contest)s
@@ -23,6 +24,8 @@ WITH own AS MATERIALIZED (
     SELECT alike.lane_id AS own_lane, r.activity_id, a.lane_id FROM alike
         JOIN contests_assignment a ON a.problem_id = alike.problem_id AND a.lane_id <> alike.lane_id
         JOIN contests_round r ON r.id = a.round_id
+        JOIN contests_activity other ON other.id = r.activity_id
+        JOIN contests_activity mine ON mine.id = %(contest)s AND mine.organization_id IS NOT DISTINCT FROM other.organization_id
     WHERE NOT EXISTS (SELECT FROM contests_practicecopy p WHERE p.copy_id IN (r.activity_id, %(contest)s))
 ), sharing AS MATERIALIZED (
     SELECT c.id FROM contests_activity c WHERE c.id IN (SELECT activity_id FROM twins) AND (

@@ -14,7 +14,9 @@ from contests.matters import Matter
 from contests.models import Activity
 from contests.problems.hidden_output import unguarded_files
 from contests.site.problem_set import problem_set_of
+from contests.site.wording import worded
 from contests.situations.elsewhere import leaks_of, read_neighbours
+from contests.situations.secrets import Secret
 from contests.situations.setup import read_setup
 from contests.situations.twins import read_twins
 from judging.errors import StorageUnavailable
@@ -47,7 +49,7 @@ def included_file_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
 
 def leak_matters(contest: Activity, now: datetime, limit: Limit | None) -> Iterator[Matter]:
     """Yield a line for each other place. The clock, a copy of a contest or a program can open one without any question."""
-    if not is_exam(contest) or not read_twins(contest.id):
+    if not read_twins(contest.id):
         return
     setup = read_setup(contest.id)
     if setup is None:
@@ -55,7 +57,9 @@ def leak_matters(contest: Activity, now: datetime, limit: Limit | None) -> Itera
     neighbours = read_neighbours(setup)
     by_place: dict[Activity, list[Effect]] = defaultdict(list)
     for lane, leaks in leaks_of(setup, neighbours, now=now).items():
-        for effect in leaks_in_words(setup, lane, leaks, neighbours):
+        # Outside an exam, a problem that teams can read is often practised elsewhere on purpose.
+        told = leaks if is_exam(contest) else frozenset(leak for leak in leaks if leak.secret is Secret.STATEMENT)
+        for effect in leaks_in_words(setup, lane, told, neighbours):
             by_place[effect.other_contest or contest].append(effect)
 
     for place, effects in by_place.items():
@@ -64,7 +68,7 @@ def leak_matters(contest: Activity, now: datetime, limit: Limit | None) -> Itera
             button, address = f"Open {place.title}", reverse("jury_settings", args=[place.slug])
         yield Matter(
             matter=f"secrets in {place.id}",
-            bold="A problem of this exam is not secret.",
+            bold=f"A problem of this {'exam' if is_exam(contest) else worded('$contest', contest)} is not secret.",
             rest=" ".join(sentences_of(Effects(contest, effects), limit=limit)),
             button=button,
             address=address,

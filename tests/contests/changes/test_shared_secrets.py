@@ -5,6 +5,7 @@ import io
 import pytest
 
 from config.shared.database import database_now
+from contests.admin.overview.secrets import leak_matters
 from contests.models import Activity, Assignment, Colleague, ContestOptions, Round
 from contests.models.problems import ReadSolution
 from contests.pools.routing import assign
@@ -130,3 +131,18 @@ def test_counting_a_program_from_after_the_end_names_the_known_solution(lesson, 
 
     assert effects[0].startswith("Pupils may have read the model solution of problem A already.")
     assert effects[2] == "Otters: A from 0 points to 100 points."
+
+
+def test_any_contest_is_told_of_a_statement_that_shows_early_but_not_by_another_organizer(lesson):
+    other = other_contest(lesson, hours=5)
+    share(other)
+    factories.ParticipantFactory(activity=other, user=lesson.otters.user)
+    now = database_now()
+    Activity.objects.filter(id=other.id).update(opens_at=now + HOUR)
+
+    def told():
+        return [matter.bold for matter in leak_matters(Activity.objects.get(id=other.id), now, None)]
+
+    assert told() == ["A problem of this contest is not secret."]
+    Activity.objects.filter(id=other.id).update(organization=factories.OrganizationFactory())
+    assert told() == []
