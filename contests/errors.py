@@ -19,6 +19,10 @@ class EnrolmentClosed(Refusal, code="activity.enrolmentClosed", status=HTTPStatu
     """You cannot join this contest yourself. Ask its organisers."""
 
 
+class AwaitsAdmission(Refusal, code="activity.awaitsAdmission", status=HTTPStatus.FORBIDDEN):
+    """You have asked to join. Wait until the organisers let you in."""
+
+
 class ActivityClosed(Refusal, code="activity.closed"):
     """This is not open for submissions now."""
 

@@ -26,7 +26,7 @@ from contests.models.runs import Run, RunLane
 from contests.models.shadow import Shadow, ShadowObject
 from contests.models.similarity import SimilarityReport
 from contests.models.submissions import AFTER_THE_END, ContestSubmission, SubmissionKind
-from contests.models.teams import Participant, TeamProfile
+from contests.models.teams import JoinRequest, Participant, TeamProfile
 from contests.models.webhooks import MessageState, Webhook, WebhookMessage
 from contests.models.writing import DraftFile, ProblemDraft
 
@@ -60,6 +60,7 @@ __all__ = [
     "GroupProfile",
     "Interruption",
     "Invitation",
+    "JoinRequest",
     "KeptVerdict",
     "KeyRole",
     "LatePeriod",

@@ -102,3 +102,19 @@ def listed_login_of(team: Participant) -> str:
     if profile.listed_login or profile.awaits_code:
         return profile.listed_login
     return team.user.get_username()
+
+
+class JoinRequest(models.Model):
+    """An account that waits until the teacher lets it join under this name."""
+
+    activity = models.ForeignKey(Activity, on_delete=models.CASCADE, related_name="join_requests", db_index=False)
+    user = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.CASCADE, related_name="join_requests")
+    name = models.CharField(max_length=200)
+
+    class Meta:
+        default_permissions = ()
+        ordering = ["id"]
+        constraints = [models.UniqueConstraint(name="join_request_once", fields=["activity", "user"])]
+
+    def __str__(self) -> str:
+        return self.name

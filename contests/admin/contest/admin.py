@@ -31,6 +31,7 @@ from contests.admin.runners.pool_fields import PoolFieldsMixin, RetagContestForm
 from contests.admin.runners.reservation import GiveRunnersBackForm, ReserveRunnersForm, has_room
 from contests.admin.shared.consequences import revealed_in_words
 from contests.admin.shared.time_change import COUNT_PERMISSION, SavedChange
+from contests.admin.teams.admitting import ADMIT, AdmitForm
 from contests.admin.teams.erasing import DeleteContestForm, EraseForm
 from contests.admin.teams.team_sheet import NewPasswordsForm, renew_all
 from contests.models import Activity
@@ -117,6 +118,7 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
         "print_passwords",
         "reveal",
         "make_public",
+        "admit",
         "retag",
         "prioritise",
         "reserve",
@@ -369,6 +371,17 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     def reveal(self, request: HttpRequest, contest: Activity, form: RevealForm) -> str:
         form.save()
         return revealed_in_words(contest, at=database_now())
+
+    @dialog_action(
+        description="Let them in",
+        permissions=[ADMIT],
+        help_text="These accounts asked to join during a $part with personal windows or limited tries. "
+        "With a second account, a $team could read the problems early, or try more often.",
+        form_submit_text="Let them in",
+        form_class=AdmitForm,
+    )
+    def admit(self, request: HttpRequest, contest: Activity, form: AdmitForm) -> str:
+        return form.save()
 
     @dialog_action(
         description="Make it public",

@@ -7,7 +7,7 @@ from django import forms
 from django.contrib.auth import login
 from django.contrib.auth.models import User
 from django.http import HttpRequest, HttpResponse, HttpResponseBase
-from django.shortcuts import render
+from django.shortcuts import redirect, render
 from django.utils.decorators import method_decorator
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.cache import never_cache
@@ -16,6 +16,8 @@ from django.views.generic import FormView
 from config.shared.accounts import demo_passwords
 from config.shared.pages.not_done import FormResponse
 from contests.accounts import rate_limits
+from contests.accounts.joining import is_waiting
+from contests.models import Activity
 
 PASSWORD_HELP = _("At least 8 characters, and hard to guess.")
 
@@ -71,6 +73,11 @@ def notice(request: HttpRequest, title: object, text: object, *, status: int = 2
 def waiting_notice(request: HttpRequest) -> HttpResponse:
     """Return the page for an account that needs approval."""
     return notice(request, _("Account"), _("Your account waits for approval by the organisers. Log in later."))
+
+
+def redirect_after_joining(account: User, contest: Activity) -> HttpResponse:
+    """Lead to the contest, or to the page that says that the account must wait."""
+    return redirect("join_contest" if is_waiting(account, contest.slug) else "contest", contest.slug)
 
 
 def log_in(request: HttpRequest, account: User) -> None:

@@ -14,7 +14,7 @@ from contests.accounts import joining, personal_codes
 from contests.errors import EnrolmentClosed
 from contests.models import Activity
 from contests.site import contest as contest_pages
-from contests.site.accounts.forms import AccountPage, NameField, code_field, notice
+from contests.site.accounts.forms import AccountPage, NameField, code_field, notice, redirect_after_joining
 from contests.site.accounts.registration import WRONG_CODE, Register
 from judging.transactions import joint_transaction
 
@@ -83,7 +83,7 @@ class Join(AccountPage):
         except EnrolmentClosed as refusal:
             form.add_error("code" if form.personal_code else "name", refusal.detail)
             return self.form_invalid(form)
-        return redirect("contest", joined.slug)
+        return redirect_after_joining(self.account, joined)
 
 
 def by_code(request: HttpRequest) -> HttpResponseBase:
@@ -96,6 +96,9 @@ def by_button(request: HttpRequest, slug: str) -> HttpResponseBase:
     """Join a contest that is open to all. For any other, known or not, ask for a code."""
     if Activity.objects.filter(slug=slug, participants__user=request.user.pk).exists():
         return redirect("contest", slug)
+    account: Any = request.user
+    if joining.is_waiting(account, slug):
+        return notice(request, _("Join"), _("You have asked to join. Wait until the organisers let you in, and then reload this page."))
     contest = joining.open_to_all().filter(slug=slug).first()
     return Join.as_view()(request, contest=contest) if contest else redirect("join")
 
@@ -106,5 +109,7 @@ def contest_or_join(request: HttpRequest, slug: str) -> HttpResponse:
         return contest_pages.page(request, slug)
     except Http404:
         if request.user.is_authenticated and joining.open_to_all().filter(slug=slug).exclude(participants__user=request.user).exists():
+            return redirect("join_contest", slug)
+        if request.user.is_authenticated and joining.is_waiting(request.user, slug):
             return redirect("join_contest", slug)
         raise

@@ -10,7 +10,6 @@ from django.contrib.auth.models import User
 from django.contrib.auth.views import RedirectURLMixin
 from django.db import IntegrityError
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseBase, HttpResponseRedirect
-from django.shortcuts import redirect
 from django.utils.crypto import constant_time_compare
 from django.utils.translation import gettext_lazy as _
 
@@ -18,7 +17,16 @@ from contests.accounts import joining, logins, ownership, personal_codes, rate_l
 from contests.accounts.codes import normalized
 from contests.errors import EnrolmentClosed
 from contests.models import Activity, RegistrationMode
-from contests.site.accounts.forms import PASSWORD_HELP, AccountPage, NameField, code_field, log_in, refuse_published, waiting_notice
+from contests.site.accounts.forms import (
+    PASSWORD_HELP,
+    AccountPage,
+    NameField,
+    code_field,
+    log_in,
+    redirect_after_joining,
+    refuse_published,
+    waiting_notice,
+)
 from judging.transactions import joint_transaction, other_cause
 
 WRONG_CODE = _("This code is wrong or no longer valid.")
@@ -131,7 +139,7 @@ class Register(RedirectURLMixin, AccountPage):
 
     def _enter(self, form: RegistrationForm, account: User) -> HttpResponse:
         log_in(self.request, account)
-        return redirect("contest", self.joined.slug) if self.joined else super().form_valid(form)
+        return redirect_after_joining(account, self.joined) if self.joined else super().form_valid(form)
 
     def _create(self, form: RegistrationForm) -> User:
         account: User = form.save(commit=False)

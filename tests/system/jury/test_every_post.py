@@ -293,6 +293,8 @@ def _contests(jury: Operating) -> None:
     del jury.client.defaults["HTTP_ACCEPT"]
     shadow.delete()
     jury.send("contests_activity_remove", copy)
+    contest.join_requests.create(user=factories.UserFactory(), name="Late")
+    jury.send("contests_activity_admit", contest, admitted=[])
     jury.send("contests_activity_make_public", contest)
     jury.send("contests_activity_open_practice", contest)
     jury.send("contests_round_change", jury.cup.later, title="Week 2")

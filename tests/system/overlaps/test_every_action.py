@@ -41,6 +41,7 @@ LEFT_OUT = {
     "It adds what nobody can send to yet, or deletes what no contest has": """
         contests_activity_add contests_activity_add_own_type contests_activity_copy_contest contests_activity_copy_problems
         contests_activity_copy_teams contests_activity_open_practice contests_activity_take_in contests_assignment_add
+        contests_activity_admit
         contests_participant_add contests_round_remove judging_problem_add judging_problem_remove jury_add jury_write
     """,
     "It is the jury's own work on a problem": """
