@@ -48,7 +48,15 @@ TABLES = (
         form=row_form("r", digested=("reason",)),
         label="'of ' || p.name",
     ),
-    Covered("manual_verdict", "contests_manualverdict r", thread="r.activity_id", key="r.id", form=WHOLE, label="r.verdict"),
+    Covered(
+        "manual_verdict",
+        "contests_manualverdict r",
+        thread="r.activity_id",
+        key="r.id",
+        # Earlier releases recorded the reason as it is.
+        form=f"CASE WHEN r.salts = jsonb_build_object() THEN {WHOLE} ELSE {row_form('r', digested=('reason',))} END",
+        label="r.verdict",
+    ),
     Covered(
         "grade",
         "contests_manualgrade r JOIN contests_participant p ON p.id = r.team_id",

@@ -47,6 +47,8 @@ class ManualVerdict(models.Model):
     reason = models.TextField()
     by = models.CharField(max_length=100)
     at = models.DateTimeField()
+    salts = models.JSONField(default=dict, db_default={}, editable=False)
+    """As those of a `Disqualification`. A row from before 0.11.0 has none, and the ledger has its reason as it is."""
 
     class Meta:
         default_permissions = ()

@@ -23,10 +23,15 @@ BEGIN
         RAISE EXCEPTION 'a % keeps its id and its place: %', TG_ARGV[0], subject USING ERRCODE = 'AZ003';
     END IF;
     FOREACH digested IN ARRAY TG_ARGV[2:] LOOP
-        was := jsonb_set(was, ARRAY[digested],
-            to_jsonb(encode(sha256(convert_to(concat(was->'salts'->>digested, was->>digested), 'UTF8')), 'hex')));
-        now := jsonb_set(now, ARRAY[digested],
-            to_jsonb(encode(sha256(convert_to(concat(now->'salts'->>digested, now->>digested), 'UTF8')), 'hex')));
+        -- Earlier releases recorded the reason of a verdict by hand as it is. Those rows have no salt.
+        IF TG_ARGV[0] <> 'manual_verdict' OR was->'salts' <> '{}' THEN
+            was := jsonb_set(was, ARRAY[digested],
+                to_jsonb(encode(sha256(convert_to(concat(was->'salts'->>digested, was->>digested), 'UTF8')), 'hex')));
+        END IF;
+        IF TG_ARGV[0] <> 'manual_verdict' OR now->'salts' <> '{}' THEN
+            now := jsonb_set(now, ARRAY[digested],
+                to_jsonb(encode(sha256(convert_to(concat(now->'salts'->>digested, now->>digested), 'UTF8')), 'hex')));
+        END IF;
     END LOOP;
     -- A round has records in its contest's thread already, so its problems follow it there, as a withdrawal follows its publication.
     PERFORM judge_record_change(
@@ -63,7 +68,7 @@ DO $$ BEGIN IF to_regclass('contests_manualverdict') IS NOT NULL THEN
         DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION contest_record_row('disqualification', 'team_id', 'reason');
     DROP TRIGGER IF EXISTS changes_are_recorded ON contests_manualverdict;
     CREATE CONSTRAINT TRIGGER changes_are_recorded AFTER INSERT OR UPDATE OR DELETE ON contests_manualverdict
-        DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION contest_record_row('manual_verdict', 'activity_id');
+        DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION contest_record_row('manual_verdict', 'activity_id', 'reason');
 END IF; END $$;
 DO $$ BEGIN IF to_regclass('contests_personaltime') IS NOT NULL THEN
     DROP TRIGGER IF EXISTS changes_are_recorded ON contests_windowlength;

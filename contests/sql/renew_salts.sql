@@ -28,3 +28,7 @@ DO $$ BEGIN IF to_regclass('contests_manualgrade') IS NOT NULL THEN
     CREATE OR REPLACE TRIGGER salts_are_renewed BEFORE INSERT OR UPDATE ON contests_manualgrade
         FOR EACH ROW EXECUTE FUNCTION contest_renew_salts('note');
 END IF; END $$;
+DO $$ BEGIN IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('contests_manualverdict') AND attname = 'salts') THEN
+    CREATE OR REPLACE TRIGGER salts_are_renewed BEFORE INSERT OR UPDATE ON contests_manualverdict
+        FOR EACH ROW EXECUTE FUNCTION contest_renew_salts('reason');
+END IF; END $$;

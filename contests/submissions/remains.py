@@ -62,7 +62,7 @@ def remains_of(teams: Collection[Participant]) -> Remains:
 
 
 def _count_reasons(contests: list[UUID], threads: set[UUID], submissions: list[str]) -> int:
-    by_hand = Q(thread__in=contests, data__table="manual_verdict", data__now__submission_id__in=submissions)
+    by_hand = Q(v=UNSALTED, thread__in=contests, data__table="manual_verdict", data__now__submission_id__in=submissions)
     found = LedgerRecord.objects.filter(Q(thread__in=threads) | by_hand).exclude(actor__in=("system", "reaper"))
     reasons = {reason or ruling for reason, ruling in found.values_list("data__reason", "data__now__reason")}
     return len(reasons - {None, ""})

@@ -36,7 +36,7 @@ def can_be_overruled(row: Submission) -> bool:
 class SetVerdictForm(ReasonForm):
     """The verdict, the points where they decide, and the reason."""
 
-    reason_help_text = "The $team reads this beside the submission. Readers of the final results find it in the audit log."
+    reason_help_text = "The $team reads this beside the submission."
     verdict = forms.ChoiceField(
         choices=[("", "Choose one"), *((word, word) for word in (ACCEPTED, *VERDICTS) if word != SKIPPED)], widget=UnfoldAdminSelectWidget
     )

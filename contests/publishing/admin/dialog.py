@@ -125,7 +125,7 @@ class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
         yield from _audited(ready)
         yield worded(
             "Everybody who reads the results can download the $contest's audit log. It shows the reasons that the $jury gave for "
-            "verdicts by hand, exclusions and rejudgings, and the reason below. If subtasks count, it can quote compilers' messages.",
+            "exclusions and rejudgings, and the reason below. If subtasks count, it can quote compilers' messages.",
             self.obj,
         )
         if not is_class(self.obj):
