@@ -145,10 +145,13 @@ CONFIGURATION = Covered(
     rows="judging_lane l JOIN judging_problem p ON p.id = l.problem_id AND l.config <> ''",
     thread="l.id",
     key="l.id",
-    form=columns_form({"config": "l.config"}),
+    form=columns_form({"config": "judge_public_configuration(l.config, l.config_salt)"}),
     label="'of ' || p.title",
 )
-"""Runners are told this of a problem in a contest besides its package: another time limit, say."""
+"""Runners are told this of a problem in a contest besides its package: another time limit, say.
+
+Only a function can survive a text that is no JSON. An audit compares that function with its file too.
+"""
 VERSION_FACTS = Covered(
     name="version_facts",
     rows="judging_versionfacts f JOIN judging_problemversion v ON v.id = f.version_id JOIN judging_problem p ON p.id = v.problem_id",
