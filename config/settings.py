@@ -326,6 +326,8 @@ SECURE_REFERRER_POLICY = "same-origin"
 # ASSIZE_SSL_REDIRECT: pages go to https; programs are never redirected, a proxy refuses them http.
 SECURE_SSL_REDIRECT = switch("ASSIZE_SSL_REDIRECT", default=PRODUCTION)
 SECURE_REDIRECT_EXEMPT = [r"^api/", r"^v0/", r"^v2/"]
+# Only `start --lan` sets this variable: the port on which the site also speaks HTTPS, with its own certificate.
+HTTPS_PORT = number("ASSIZE_OWN_HTTPS_PORT", 0)
 # ASSIZE_HSTS_SECONDS: how long a browser insists on https. 0 while trying out, since it cannot be taken back.
 SECURE_HSTS_SECONDS = number("ASSIZE_HSTS_SECONDS", 31_536_000 if PRODUCTION else 0)
 # This site cannot know if the domain's other hosts speak https too, so it does not promise it for them.

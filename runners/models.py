@@ -366,3 +366,16 @@ class ChannelKey(models.Model):
 
     def __str__(self) -> str:
         return f"channel key of {self.runner_id}"
+
+
+class ServerCertificate(models.Model):
+    """The certificate of `start --lan` with its private key. Runners trust no other, so a backup must have it."""
+
+    id = models.SmallIntegerField(primary_key=True, default=1, editable=False)
+    pem = models.TextField(editable=False)
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return "the server's certificate"

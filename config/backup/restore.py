@@ -25,7 +25,7 @@ from judging.schema import known_migrations
 _BOOKKEEPING = {
     *("django_migrations", "django_content_type", "auth_permission", "auth_group", "auth_group_permissions"),
     *("judging_installation", "judging_audit", "judging_feedepoch", "judging_incident", "judging_receiver", "judging_reaperstep"),
-    *("judging_alertperiod", "judging_storagemarker"),
+    *("judging_alertperiod", "judging_storagemarker", "runners_servercertificate"),
     *TASK_TABLES,
 }
 _TABLES = "SELECT quote_ident(tablename) FROM pg_tables WHERE schemaname = current_schema() ORDER BY 1"

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Make this Debian or Ubuntu machine a runner of the server whose address is the argument.
+# ASSIZE_SERVER_PIN names the key of a server that has its own certificate.
 # A second run upgrades the runner to the server's version, and keeps its key and settings.
 set -eu
 umask 022
@@ -14,7 +15,7 @@ refuse() {
 }
 
 install_program() {
-  wget -nv -O "$scratch/source.tar.gz" "$server/runner/source.tar.gz"
+  wget -nv ${pin:+--no-check-certificate "--pinnedpubkey=$pin"} -O "$scratch/source.tar.gz" "$server/runner/source.tar.gz"
   tar -xzf "$scratch/source.tar.gz" -C "$scratch"
   apt-get update
   # Without --no-upgrade, a second run could change the compilers in the middle of a contest.
@@ -29,7 +30,8 @@ install_program() {
 install_service() {
   id assize-runner >/dev/null 2>&1 || useradd --system --home-dir /nonexistent --shell /usr/sbin/nologin assize-runner
   [ -e "$SETTINGS" ] || printf 'ASSIZE_SERVER=\nASSIZE_TAGS=default\nASSIZE_WORKERS=1\nASSIZE_PARALLEL_TESTS=1\n' >"$SETTINGS"
-  sed -i "s|^ASSIZE_SERVER=.*|ASSIZE_SERVER=$server|" "$SETTINGS"
+  sed -i "s|^ASSIZE_SERVER=.*|ASSIZE_SERVER=$server|; /^ASSIZE_SERVER_PIN=/d" "$SETTINGS"
+  [ -z "$pin" ] || sed -i "/^ASSIZE_SERVER=/a ASSIZE_SERVER_PIN=$pin" "$SETTINGS"
   # /opt/assize may hold a runner that was copied there by hand, and Python would prefer that one.
   sed "s|/opt/assize|$PREFIX|" "$scratch/assize-runner/assize-runner.service" >/etc/systemd/system/assize-runner.service
   systemctl daemon-reload
@@ -68,6 +70,7 @@ main() {
     http://?* | https://?*) server=${1%/} ;;
     *) refuse "Give the server's address, such as https://judge.example.org." ;;
   esac
+  pin=${ASSIZE_SERVER_PIN:-}
   [ "$(id -u)" = 0 ] || refuse "Run this as root: first enter 'sudo -i' or 'su -'."
   command -v apt-get >/dev/null && command -v systemctl >/dev/null ||
     refuse "This needs apt-get and systemd. Elsewhere: pip install $server/runner/source.tar.gz"

@@ -12,6 +12,7 @@ from django.conf import settings
 from config.server.admission import Rank
 from config.server.busy import busy_answer
 from config.server.client_address import with_client_address
+from config.server.https_cookies import with_own_names, with_usual_names
 from config.server.long_poll import Streamed
 from config.server.process import ServerProcess
 from config.server.refused import refused_answer
@@ -70,6 +71,8 @@ class Application:
         serve = self._http if scope["type"] == "http" else self._channel
         # An upload may take long, and then wait for a thread: what was sent counts from here (contests.submissions.submit.arrival).
         scope["assize.arrived"] = time.monotonic()
+        if settings.HTTPS_PORT and scope.get("scheme") == "https":
+            scope, send = with_usual_names(scope), with_own_names(send)
         await serve(with_client_address(scope, proxies=settings.PROXIES), receive, send)
 
     def stop_waiting(self) -> None:

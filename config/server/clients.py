@@ -9,7 +9,7 @@ from django.http import HttpRequest, HttpResponse
 from config.db_backend.call import limited
 from config.server.transfers import Client
 from config.server.wsgi_request import Environ
-from config.shared.accounts.login import unless_published
+from config.shared.accounts.login import account_of_session
 from config.shared.registry import UPLOADERS
 from config.wsgi import Request
 from judging.api.authentication import api_token_of, bearer_text, shows_api_token, standing
@@ -81,6 +81,6 @@ def _of_session(request: HttpRequest) -> User | None:
         return None
     sessions.process_request(request)
     user = get_user(request)
-    if not isinstance(user, User) or not unless_published(user, request).is_active:
+    if not isinstance(user, User) or not account_of_session(user, request).is_active:
         return None
     return user

@@ -1,12 +1,41 @@
 """The gunicorn worker that serves config/asgi.py."""
 
+import asyncio
+import socket
+import ssl
+import sys
+from functools import partial
 from typing import Any, ClassVar
 
+from django.conf import settings
+from gunicorn.arbiter import Arbiter  # type: ignore[import-untyped]
+from uvicorn import Server
 from uvicorn_worker import UvicornWorker
 
+from config.shared.accounts.own_https import certificate_file
 from config.shared.environment import channel_max_bytes
 
 TELLING_SECONDS = 2
+
+
+class ServerWithHttps(Server):
+    """uvicorn speaks TLS on all of its sockets or on none. This server speaks it on HTTPS_PORT alone."""
+
+    async def startup(self, sockets: list[socket.socket] | None = None) -> None:
+        assert sockets is not None
+        secure = next(one for one in sockets if one.getsockname()[1] == settings.HTTPS_PORT)
+        await super().startup([one for one in sockets if one is not secure])
+        context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+        context.load_cert_chain(certificate_file())
+        protocol: Any = self.config.http_protocol_class
+        connection = partial(protocol, self.config, self.server_state, self.lifespan.state)
+        listening = await asyncio.get_running_loop().create_server(
+            connection,
+            sock=secure,
+            ssl=context,
+            backlog=self.config.backlog,
+        )
+        self.servers.append(listening)
 
 
 class Worker(UvicornWorker):
@@ -33,3 +62,12 @@ class Worker(UvicornWorker):
         super().__init__(*args, **kwargs)
         # Requests under way are cut off, and told so, before gunicorn kills the worker.
         self.config.timeout_graceful_shutdown = self.cfg.graceful_timeout - TELLING_SECONDS
+
+    async def _serve(self) -> None:
+        """Do what the base class does, which offers no way to choose the server."""
+        self.config.app = self.wsgi
+        server = ServerWithHttps(self.config) if settings.HTTPS_PORT else Server(self.config)
+        self._install_sigquit_handler()
+        await server.serve(sockets=self.sockets)
+        if not server.started:
+            sys.exit(Arbiter.WORKER_BOOT_ERROR)

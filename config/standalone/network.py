@@ -16,6 +16,8 @@ SIOCGIFADDR = 0x8915
 class Listener:
     host: str
     port: int
+    https_port: int = 0
+    """0 if the site has no HTTPS of its own."""
 
     @classmethod
     def on_free_port(cls) -> "Listener":
@@ -31,23 +33,34 @@ class Listener:
     def local_url(self) -> str:
         return f"http://{self.local_host}:{self.port}"
 
+    @property
+    def ports(self) -> list[int]:
+        return [self.port, self.https_port] if self.https_port else [self.port]
+
+    def hosts(self) -> list[str]:
+        """Return the IP addresses by which people reach the site, the likeliest first."""
+        found = own_addresses() if self.host == EVERYWHERE else []
+        return found or [self.local_host]
+
     def urls(self) -> list[str]:
-        """Return the site's addresses for people, the likeliest first."""
-        hosts = own_addresses() if self.host == EVERYWHERE else []
-        return [f"http://{host}:{self.port}" for host in hosts] or [self.local_url]
+        return [f"http://{host}:{self.port}" for host in self.hosts()]
 
     def advice_for_wsl(self) -> str:
         """Return how other computers can reach a site under WSL 2, which has a private network. Elsewhere, an empty text."""
         hosts = own_addresses() if self.host == EVERYWHERE else [self.host]
         if self.host == LOOPBACK or not hosts or "microsoft-standard" not in platform.release():
             return ""
+        ports = ",".join(map(str, self.ports))
+        forwarding = "".join(
+            f"  netsh interface portproxy add v4tov4 listenport={port} listenaddress=0.0.0.0 connectport={port} connectaddress={hosts[0]}\n"
+            for port in self.ports
+        )
         return (
             "Under WSL 2, other computers reach the site only through Windows. In PowerShell, as administrator, open the firewall:\n"
-            f"  New-NetFirewallRule -DisplayName Assize -Direction Inbound -Action Allow -Protocol TCP -LocalPort {self.port}\n"
+            f"  New-NetFirewallRule -DisplayName Assize -Direction Inbound -Action Allow -Protocol TCP -LocalPort {ports}\n"
             "Unless WSL's networking is mirrored, also forward the port, after each start of WSL:\n"
-            f"  netsh interface portproxy add v4tov4 listenport={self.port} listenaddress=0.0.0.0"
-            f" connectport={self.port} connectaddress={hosts[0]}\n"
-            f"Then start Assize with ASSIZE_PUBLIC_URL=http://ADDRESS:{self.port}, where ADDRESS is that of Windows in `ipconfig`."
+            f"{forwarding}Then start Assize with ASSIZE_PUBLIC_URL=http://ADDRESS:{self.port},"
+            " where ADDRESS is that of Windows in `ipconfig`."
         )
 
     def error(self) -> OSError | None:

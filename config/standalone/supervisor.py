@@ -16,8 +16,10 @@ from config import dev_postgres
 from config.admin_site import first_administrator
 from config.backup import handover
 from config.shared.accounts import demo_passwords
+from config.shared.accounts.own_https import https_url
 from config.shared.errors import Refusal
 from config.standalone.alert_watch import AlertWatch
+from config.standalone.certificate import install_certificate
 from config.standalone.disk_watch import DiskWatch
 from config.standalone.local_runner import LocalRunner, runner_of
 from config.standalone.logs import cut_if_long
@@ -37,8 +39,13 @@ from runners import conda_forge
 from runners.agent.errors import Unavailable
 
 PLAIN_HTTP = (
-    "This is plain HTTP: whoever can listen on this network can read passwords and programs, and take over a login.\n"
-    "Use a network that you trust and passwords that open nothing else, and do the jury's work on this machine."
+    "Teams use plain HTTP: others on this network can read their passwords and programs.\n"
+    "Use a network that you trust, and give teams passwords that open nothing else."
+)
+OWN_CERTIFICATE = (
+    "On other computers, the jury logs in at {urls}\n"
+    "The browser warns of the certificate. Accept it if this is its SHA-256 fingerprint:\n"
+    "{fingerprint}\n"
 )
 PASSING = (DatabaseError, Refusal, Unavailable, OSError)
 """Trouble of one part, such as a full disk, that must not end the others."""
@@ -54,6 +61,7 @@ class Supervisor:
         self._alerts = AlertWatch(say)
         self._parts: list[Part | PeriodicJobs] = []
         self._trouble: set[str] = set()
+        self._fingerprint = ""
 
     def run(self, sizing: Sizing | None) -> None:
         """Run until Ctrl-C or a TERM, and leave no process behind. Raises Died if the site does not come up.
@@ -77,7 +85,7 @@ class Supervisor:
     def _start(self, sizing: Sizing | None) -> None:
         self._disk.check()
         self._make_private_folders()
-        self._wait_for_port()
+        self._wait_for_ports()
         self._migrate()
         self._shut_out_demo()
         offer_own_python(self._data / "runner")
@@ -107,6 +115,7 @@ class Supervisor:
         restore_handed_over(self._logs / "restore.log", self._say)
         self._shut_out_demo()
         self._start_parts(sizing)
+        self._announce_https()
 
     def _make_private_folders(self) -> None:
         """An earlier command, such as `restore` or `doctor`, may have made one that every user can enter."""
@@ -115,15 +124,18 @@ class Supervisor:
             with suppress(PermissionError):  # a mounted share has its own rules
                 (self._data / name).chmod(0o700)
 
-    def _wait_for_port(self) -> None:
+    def _wait_for_ports(self) -> None:
+        self._wait_for_port(self._listener.port, "--port")
+        if self._listener.https_port:
+            self._wait_for_port(self._listener.https_port, "--https-port")
+
+    def _wait_for_port(self, port: int, option: str) -> None:
         """The server of a killed start takes a moment to end."""
         deadline = time.monotonic() + (STOP_SECONDS if (self._logs / "site.log").exists() else 0)
-        while error := self._listener.error():
+        while error := Listener(self._listener.host, port).error():
             if error.errno != errno.EADDRINUSE or time.monotonic() >= deadline:
-                option = "--lan" if error.errno == errno.EADDRNOTAVAIL else "--port"
-                raise Died(
-                    f"Cannot listen on {self._listener.host}:{self._listener.port} ({error.strerror}). Choose another with {option}."
-                )
+                option = "--lan" if error.errno == errno.EADDRNOTAVAIL else option
+                raise Died(f"Cannot listen on {self._listener.host}:{port} ({error.strerror}). Choose another with {option}.")
             time.sleep(POLL_SECONDS)
 
     def _migrate(self) -> None:
@@ -164,8 +176,11 @@ class Supervisor:
     def _serve(self, public_url: str, *, for_runner_too: bool = False) -> None:
         argv = [*ASSIZE, "serve", "--bind", f"{self._listener.host}:{self._listener.port}"]
         site = Part("The site", argv, log=self._logs / "site.log", say=self._say)
-        if public_url != self._listener.local_url:
-            site.env = {"ASSIZE_PUBLIC_URL": public_url}  # for the teams' sheets, which the jury prints on this machine
+        if public_url != self._listener.local_url or self._listener.https_port:
+            site.env = {"ASSIZE_PUBLIC_URL": public_url}  # for the teams' sheets, which the jury prints at another address
+        if self._listener.https_port:
+            self._fingerprint = install_certificate(self._listener.hosts())
+            site.env["ASSIZE_OWN_HTTPS_PORT"] = str(self._listener.https_port)
         if for_runner_too:
             site.env["ASSIZE_HOSTS"] = ",".join([*settings.ALLOWED_HOSTS, self._listener.local_host])
         self._parts.append(site)
@@ -203,12 +218,24 @@ class Supervisor:
 
     def _announce(self, urls: list[str], setup: str | None) -> None:
         self._say(f"\nTeams  {' or '.join(urls)}\nJury   {self._listener.local_url}/admin/\nLogs   {self._logs}\n")
+        self._announce_https()
         self._say("Only this machine reaches the site. --lan opens it to the network." if self._listener.host == LOOPBACK else PLAIN_HTTP)
         if advice := self._listener.advice_for_wsl():
             self._say(f"\n{advice}")
         if setup:
-            self._say(f"\nCreate the administrator with this link, which works once:\n{urls[0]}{setup}\n")
+            here = self._listener.local_url if self._listener.https_port else urls[0]
+            self._say(f"\nCreate the administrator with this link, which works once:\n{here}{setup}\n")
+        if setup and self._listener.https_port:
+            self._say(f"On another computer, use:\n{self._https_urls()[0]}{setup}\n")
         self._say("Running until Ctrl-C.")
+
+    def _https_urls(self) -> list[str]:
+        return [https_url(url, self._listener.https_port) for url in self._urls()]
+
+    def _announce_https(self) -> None:
+        if self._listener.https_port:
+            urls = " or ".join(f"{url}/admin/" for url in self._https_urls())
+            self._say(OWN_CERTIFICATE.format(urls=urls, fingerprint=self._fingerprint))
 
     def _check(self) -> None:
         """Look after every part. Trouble that lasts is said once."""

@@ -3,13 +3,13 @@
 from typing import Any
 
 from django import forms
-from django.conf import settings
 from django.db.models import QuerySet
 from django.http import HttpRequest
 from django.urls import reverse
 from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminTextInputWidget
 
+from config.shared.accounts.own_https import operators_url
 from config.shared.admin.action_views import Secret
 from config.shared.admin.decorators import dialog_action
 from config.shared.admin.extensions import AdminExtension, register_extension
@@ -99,7 +99,7 @@ class ColleaguesExtension(AdminExtension):
     def add_teacher(self, request: HttpRequest, contest: Activity, form: InviteTeacherForm) -> Secret:
         sender: Any = request.user
         token = invitations.invite(contest, name=form.cleaned_data["name"], by=sender)
-        link = request.build_absolute_uri(settings.PUBLIC_URL + reverse("invitation", args=[token]))
+        link = operators_url(request) + reverse("invitation", args=[token])
         return Secret(f"Send this link to {form.cleaned_data['name']}.", link)
 
     @dialog_action(

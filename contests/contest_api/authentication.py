@@ -59,7 +59,7 @@ def _account(request: HttpRequest, name: str, password: str) -> User:
     try:
         user = authenticate(request, username=name, password=password)
     except ValidationError as refusal:
-        raise RateLimited(refusal.messages[0]) from None
+        raise (Unauthenticated if refusal.code else RateLimited)(refusal.messages[0]) from None
     if not isinstance(user, User) or user.is_staff:
         raise Unauthenticated(WRONG)
     cache.set(key, user.password, REMEMBERED_SECONDS)

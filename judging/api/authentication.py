@@ -12,6 +12,7 @@ from rest_framework.authentication import BaseAuthentication
 from rest_framework.permissions import SAFE_METHODS
 from rest_framework.request import Request
 
+from config.shared.accounts import own_https
 from config.shared.accounts.login import unless_published
 from config.shared.database import prepared_cursor
 from judging.api import tokens
@@ -109,6 +110,8 @@ def api_token_of(request: HttpRequest) -> Any:
     token = tokens.find_token(bearer_text(request.META))
     if token is None or not unless_published(token.user, request).is_authenticated:
         raise Unauthenticated("This token is not known here.")
+    if token.user.is_staff and own_https.is_in_clear(request):
+        raise Unauthenticated(f"An operator's token works only at {own_https.same_host_url(request)}. Others could read it here.")
     if ended := tokens.why_ended(token, token.now):
         raise Unauthenticated(f"This token no longer works: {ended}.")
     return token

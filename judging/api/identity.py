@@ -69,7 +69,7 @@ def _known(request: HttpRequest, name: str, password: str, otp_token: str) -> Us
     try:
         user = authenticate(request, username=name, password=password, otp_token=otp_token)
     except ValidationError as refusal:
-        raise (Unauthenticated if refusal.code == "inactive" else RateLimited)(refusal.messages[0]) from None
+        raise (Unauthenticated if refusal.code else RateLimited)(refusal.messages[0]) from None
     if not isinstance(user, User):
         raise Unauthenticated("Wrong login name or password.")
     return user

@@ -2,6 +2,7 @@
 
 from uuid import UUID
 
+from django.conf import settings
 from django.http import HttpRequest
 from django.urls import reverse
 
@@ -18,7 +19,8 @@ from runners.models import Runner, RunnerState
 def _address(request: HttpRequest, runner: UUID) -> str:
     """Say where a runner connects with its key."""
     slug = Runner.objects.values_list("slug", flat=True).get(id=runner)
-    return f"It connects to {'wss' if request.is_secure() else 'ws'}://{request.get_host()}/v0/runners/{slug}/channel with this key."
+    address = request.build_absolute_uri(f"{settings.PUBLIC_URL}/v0/runners/{slug}/channel")
+    return f"It connects to {address.replace('http', 'ws', 1)} with this key."
 
 
 class ChannelActionsMixin(BaseAdmin):

@@ -4,9 +4,13 @@ import shlex
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
+from cryptography import x509
 from django.conf import settings
 from django.http import HttpRequest
 from django.urls import reverse
+
+from config.shared.accounts.own_https import certificate_file, operators_url
+from runners.agent.client.tls import PIN, pin_of
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,15 +28,23 @@ class RunnerSetup:
 
 def setup_for(request: HttpRequest) -> RunnerSetup:
     """Return the commands with the site's public address, or else with the one that the operator uses."""
-    address = settings.PUBLIC_URL or request.build_absolute_uri("/").rstrip("/")
+    address = operators_url(request)
     server = shlex.quote(address)
     installer = shlex.quote(address + reverse("runner_installer"))
     source = shlex.quote(f"{address}/runner/source.tar.gz")
     container = "--name runner --restart on-failure:5 --stop-timeout 30 --privileged --cgroupns=private -v assize-runner:/state"
+    wget, pinning, install = "wget -nv", "", f"pip install {source}"
+    if settings.HTTPS_PORT:
+        # No authority knows the site's own certificate, so each program checks its key instead.
+        pin = pin_of(x509.load_pem_x509_certificate(certificate_file().read_bytes()))
+        wget += f" --no-check-certificate --pinnedpubkey={pin}"
+        pinning = f"{PIN}={pin} "
+        container += f" -e {PIN}={pin}"
+        install = f"{wget} -O ~/runner-venv/source.tar.gz {source} && pip install ~/runner-venv/source.tar.gz"
     return RunnerSetup(
-        service=f"wget -nv -O- {installer} | sh -s {server}",
-        install=f"python3 -m venv ~/runner-venv && . ~/runner-venv/bin/activate && pip install {source}",
-        run=f"assize-runner run --server {server} --state ~/runner",
+        service=f"{wget} -O- {installer} | {pinning}sh -s {server}",
+        install=f"python3 -m venv ~/runner-venv && . ~/runner-venv/bin/activate && {install}",
+        run=f"{pinning}assize-runner run --server {server} --state ~/runner",
         build_image="docker build -t assize-runner -f config/deploy/Dockerfile --target runner .",
         run_image=f"docker run -d {container} assize-runner run --server {server} --state /state --name runner-1 --cgroup /",
         is_local=urlsplit(address).hostname in {"localhost", "127.0.0.1", "::1"},

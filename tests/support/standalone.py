@@ -24,14 +24,16 @@ class Standalone:
         self._manage = project / "manage.py"
         self._log = folder / "output"
         self.process = None
-        with socket.create_server((HOST, 0)) as free:
-            self.port = free.getsockname()[1]
+        with socket.create_server((HOST, 0)) as free, socket.create_server((HOST, 0)) as also_free:
+            self.port, self.https_port = free.getsockname()[1], also_free.getsockname()[1]
+        self.https_url = f"https://{HOST}:{self.https_port}"
         self.url = f"http://{HOST}:{self.port}"
         of_the_tests = re.compile("DATABASE_|DJANGO_|ASSIZE_(?!CI_RUN|ENV_FILE|PG_BIN)")
         self.env = {name: value for name, value in os.environ.items() if not of_the_tests.match(name)} | {"ASSIZE_DATA": str(self.data)}
 
     def start(self, *options, launcher=()):
-        command = [*launcher, sys.executable, self._manage, "start", "--lan", HOST, "--port", str(self.port), *options]
+        command = [*launcher, sys.executable, self._manage, "start", "--lan", HOST, "--port", str(self.port)]
+        command += ["--https-port", str(self.https_port), *options]
         with self._log.open("w") as output:
             self.process = subprocess.Popen(command, cwd=self._log.parent, env=self.env, stdout=output, stderr=output)
         self.wait_for("Running until")

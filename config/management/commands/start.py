@@ -16,6 +16,18 @@ from config.standalone.supervisor import Supervisor
 from runners.agent.errors import Unavailable
 from runners.agent.machine_size import require_cores, usable_cores, usable_memory
 
+PORTS = range(1, 65536)
+HTTPS_OFFSET = 443
+
+
+def listener_for(host: str, port: int, https_port: int) -> Listener:
+    """Add HTTPS where other machines reach the site directly. A proxy brings its own."""
+    has_proxy = settings.PROXIES or settings.PUBLIC_URL.lower().startswith("https:")
+    if host == LOOPBACK or has_proxy:
+        return Listener(host, port)
+    usual = port + HTTPS_OFFSET if port + HTTPS_OFFSET in PORTS else port - HTTPS_OFFSET
+    return Listener(host, port, https_port or usual)
+
 
 class Command(BaseCommand):
     help = "Run real contests on this machine: database, site, periodic jobs and a runner, until Ctrl-C."
@@ -31,19 +43,23 @@ class Command(BaseCommand):
             const=EVERYWHERE,
             default=LOOPBACK,
             metavar="ADDRESS",
-            help="open the site to the network, over plain HTTP: on all addresses of this machine, or on this one",
+            help="open the site to the network: on all addresses of this machine, or on this one",
         )
         parser.add_argument("--port", type=int, default=8000, help="the site's port (8000)")
+        parser.add_argument("--https-port", type=int, default=0, help="with --lan, the jury's port (443 above the site's)")
         parser.add_argument("--data", metavar="DIR", help="where everything is kept (ASSIZE_DATA); give other commands the same")
         parser.add_argument("--no-runner", action="store_true", help="leave the judging to other runners")
         parser.add_argument("--workers", type=int, default=1, metavar="N", help="submissions that are judged at a time (1)")
         parser.add_argument("--parallel-tests", type=int, default=1, metavar="N", help="tests that run at a time (1)")
         parser.add_argument("--cgroup", metavar="NAME", help="the control group below which programs run")
 
-    def check_arguments(self, *, port: int, no_runner: bool, workers: int, parallel_tests: int, **_: Any) -> None:
+    def check_arguments(self, *, port: int, https_port: int, no_runner: bool, workers: int, parallel_tests: int, **_: Any) -> None:
         """Raise CommandError. This also runs before the data folder is made."""
-        if port not in range(1, 65536):
-            raise CommandError(f"There is no port {port}: they are 1 to 65535.")
+        for given in (port, https_port or port):
+            if given not in PORTS:
+                raise CommandError(f"There is no port {given}: they are 1 to 65535.")
+        if https_port == port:
+            raise CommandError("--https-port must differ from --port.")
         if not no_runner and settings.DATA_DIR.resolve().is_relative_to("/usr"):
             raise CommandError(
                 f"Teams' programs can read /usr, and so the tests and keys in {settings.DATA_DIR}. Move it, and name it with --data DIR."
@@ -62,7 +78,8 @@ class Command(BaseCommand):
             except BlockingIOError:
                 raise CommandError(f"Assize is already running in {settings.DATA_DIR}.") from None
             try:
-                Supervisor(settings.DATA_DIR, Listener(str(lan), port), self._say).run(None if no_runner else sizing)
+                listener = listener_for(str(lan), port, options["https_port"])
+                Supervisor(settings.DATA_DIR, listener, self._say).run(None if no_runner else sizing)
             except Died as error:
                 raise CommandError(str(error)) from error
             except OSError as error:

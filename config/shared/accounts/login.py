@@ -11,6 +11,7 @@ from django.contrib.auth.models import AnonymousUser, User
 from django.core.exceptions import ValidationError
 from django.db import transaction
 from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
 from django.utils.functional import SimpleLazyObject
 from django.utils.translation import gettext
 from django_otp import devices_for_user
@@ -18,13 +19,16 @@ from django_otp.models import Device
 from django_otp.oath import TOTP
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-from config.shared.accounts import demo_passwords
+from config.shared.accounts import demo_passwords, own_https
 from config.shared.accounts.guessing import Guesser, remember_browser
 from config.shared.accounts.passwords import is_generated
 from config.shared.contests import contests
 from config.shared.registry import HASH_RENEWED
 
 TOTP_DIGITS = 6
+OPENED_IN_CLEAR = "opened_in_clear"
+"""Marks a session whose cookie travels over plain HTTP. It ends if its account becomes an operator."""
+USE_HTTPS = "Operators log in at {url}/admin/. Others on this network could have read this password, so change it."
 
 
 class NameAndPassword(ModelBackend):
@@ -46,6 +50,8 @@ class NameAndPassword(ModelBackend):
             if contests().awaits_approval(account):
                 raise ValidationError(gettext("Your account waits for approval by the organisers. Log in later."), code="inactive")
             return None
+        if account.is_staff and own_https.is_in_clear(request):
+            raise ValidationError(USE_HTTPS.format(url=own_https.same_host_url(request)), code="in clear")
         request.opened = account  # type: ignore[attr-defined] # for LoginPolicy
         return account
 
@@ -63,15 +69,28 @@ class LoginPolicy:
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
         """Pass the request on. Apply the policy if any view logged a person in."""
+        is_in_clear = own_https.is_in_clear(request)
+        if is_in_clear and f"{request.path}/".startswith(own_https.OPERATORS_PAGES):
+            return redirect(own_https.same_host_url(request) + request.get_full_path())
         user = request.user
-        request.user = SimpleLazyObject(lambda: unless_published(user, request))  # type: ignore[assignment]
+        request.user = SimpleLazyObject(lambda: account_of_session(user, request))  # type: ignore[assignment]
         response = self._get_response(request)
+        if is_in_clear and request.session.modified and not request.session.is_empty():
+            request.session[OPENED_IN_CLEAR] = True
         account = getattr(request, "opened", None)
         if account is not None and request.session.modified and request.user == account:
             if account.is_staff:
                 request.session.set_expiry(settings.OPERATOR_SESSION)
             remember_browser(response, account)
         return response
+
+
+def account_of_session(user: User | AnonymousUser, request: HttpRequest) -> User | AnonymousUser:
+    """Return the session's account if it may be used. An operator's session ends once it has travelled in clear."""
+    if user.is_staff and (own_https.is_in_clear(request) or request.session.get(OPENED_IN_CLEAR)):
+        request.session.flush()
+        return AnonymousUser()
+    return unless_published(user, request)
 
 
 def unless_published(user: User | AnonymousUser, request: HttpRequest) -> User | AnonymousUser:

@@ -49,7 +49,9 @@
   });
   // A login in another tab gives the browser a new token.
   document.addEventListener("htmx:configRequest", ({ detail: { parameters } }) => {
-    const token = document.cookie.match(/(?:^|; )csrftoken=(\w+)/);
+    // The site's own HTTPS has a cookie of another name: config/server/https_cookies.py.
+    const ofHttps = location.protocol === "https:" && document.cookie.match(/(?:^|; )__Secure-csrftoken=(\w+)/);
+    const token = ofHttps || document.cookie.match(/(?:^|; )csrftoken=(\w+)/);
     if (token && parameters.csrfmiddlewaretoken) parameters.csrfmiddlewaretoken = token[1];
   });
   // A question for confirmation then comes with 200, which the browser does not log: config/shared/pages/not_done.py.

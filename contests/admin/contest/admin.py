@@ -3,6 +3,7 @@
 from datetime import datetime
 from typing import Any
 
+from django.conf import settings
 from django.contrib import admin, messages
 from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
@@ -393,7 +394,7 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     )
     def make_public(self, request: HttpRequest, contest: Activity, form: NoteForm) -> SafeString:
         Activity.objects.filter(id=contest.id).update(public=True)
-        address = request.build_absolute_uri(reverse("contest", args=[contest.slug]))
+        address = request.build_absolute_uri(settings.PUBLIC_URL + reverse("contest", args=[contest.slug]))
         return format_html('It is public. Share <a href="{0}">{0}</a>', address)
 
     @dialog_action(

@@ -1,6 +1,7 @@
 """The page where a director connects tools: the Contest API's address, and keys to make and revoke."""
 
 from django import forms
+from django.conf import settings
 from django.contrib import messages
 from django.core.exceptions import PermissionDenied
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
@@ -46,7 +47,7 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         form.add_error("name", "A key has this name already. Revoke it, or choose another name.")
     if form.is_valid():
         made, form = _create(request, contest, **form.cleaned_data), KeyForm()
-    address = request.build_absolute_uri(reverse("ccs_contest", args=[contest.slug]))
+    address = request.build_absolute_uri(settings.PUBLIC_URL + reverse("ccs_contest", args=[contest.slug]))
     facts = {"form": form, "made": made, "address": address, "keys": contest.api_keys.order_by("name")}
     answer = shown(request, "contest_api/api_keys.html", viewer, "Contest API", **facts)
     return answer if made else with_form_status(request, answer)

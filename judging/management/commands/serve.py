@@ -31,7 +31,10 @@ class Command(BaseCommand):
     def handle(self, *, port: int | None, bind: str | None, workers: int | None, **_: Any) -> None:
         """Become gunicorn's master process, which holds the embedded database for as long as it lives."""
         _require_site()
-        given = {"bind": bind or (f"127.0.0.1:{port}" if port else None), "workers": workers}
+        given: dict[str, Any] = {"bind": bind or (f"127.0.0.1:{port}" if port else None), "workers": workers}
+        if settings.HTTPS_PORT and bind:
+            host = bind.rpartition(":")[0]
+            given["bind"] = [bind, f"{host}:{settings.HTTPS_PORT}"]
         # A worker's garbage collector would otherwise write to all inherited objects, and so copy them.
         gc.freeze()
         Site({name: value for name, value in given.items() if value is not None}).run()

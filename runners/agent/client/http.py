@@ -129,7 +129,7 @@ class Http:
         self._route = route_to(server)
         transport = httpx.HTTPTransport(
             # Reading the certificates of the world takes longer than a start has to, and plain HTTP has no use for them.
-            verify=tls.context() if server.startswith("https:") else False,
+            verify=tls.server_context() if server.startswith("https:") else False,
             proxy=self._route.proxy,
         )
         self._deadline = make_punctual(transport)

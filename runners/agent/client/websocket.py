@@ -214,7 +214,7 @@ class ChannelApi(Api):
         try:
             opened = connect(
                 address,
-                ssl=tls.context() if address.startswith("wss:") else None,
+                ssl=tls.server_context() if address.startswith("wss:") else None,
                 proxy=self._route.proxy,
                 additional_headers=headers,
                 user_agent_header=None,

@@ -114,7 +114,9 @@ def test_a_port_that_cannot_be_used_is_named(tmp_path):
     with pytest.raises(CommandError, match="no port 70000"):
         call_command("start", port=70000)
     with socket.create_server(("127.0.0.1", 0)) as taken, pytest.raises(Died, match="--port"):
-        Supervisor(tmp_path, network.Listener(*taken.getsockname()), print)._wait_for_port()
+        Supervisor(tmp_path, network.Listener(*taken.getsockname()), print)._wait_for_ports()
+    with socket.create_server(("127.0.0.1", 0)) as taken, pytest.raises(Died, match="--https-port"):
+        Supervisor(tmp_path, network.Listener("127.0.0.1", 0, taken.getsockname()[1]), print)._wait_for_ports()
 
 
 @pytest.mark.parametrize(("addresses", "url"), [(["192.0.2.7"], "http://192.0.2.7:8000"), ([], "http://127.0.0.1:8000")])

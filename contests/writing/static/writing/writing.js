@@ -73,7 +73,9 @@
 
   // A login in another tab gives the browser a new token.
   function renewToken() {
-    const token = document.cookie.match(/(?:^|; )csrftoken=(\w+)/);
+    // The site's own HTTPS has a cookie of another name: config/server/https_cookies.py.
+    const ofHttps = location.protocol === "https:" && document.cookie.match(/(?:^|; )__Secure-csrftoken=(\w+)/);
+    const token = ofHttps || document.cookie.match(/(?:^|; )csrftoken=(\w+)/);
     if (token) form.elements.namedItem("csrfmiddlewaretoken").value = token[1];
   }
 
