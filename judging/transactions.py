@@ -59,20 +59,6 @@ def slow_transaction() -> Iterator[None]:
 
 
 @contextmanager
-def one_statement() -> Iterator[None]:
-    """One statement that is a durable transaction by itself: its COMMIT needs no round trip. It nests in no transaction.
-
-    Raises StorageBusy, StorageUnavailable.
-    """
-    if connection.in_atomic_block:
-        # Django raises RuntimeError here, unless the transaction is a test case's own.
-        with transaction.atomic(durable=True, savepoint=False):
-            pass
-    with one_read():
-        yield
-
-
-@contextmanager
 def one_read() -> Iterator[None]:
     """Read outside of a verb's transactions, with the same errors when the database cannot answer.
 

@@ -1,7 +1,7 @@
-"""append(): write the ledger records, job rows and next job of a thread. Plain claims and reports do so in their own SQL functions.
+"""Write the changes of a locked thread: its ledger records, its jobs and their leases.
 
-One statement writes a verb's whole outcome: the records first, then the rows they explain, so that the
-trigger on the job table finds each row's record. The function is judging/sql/write.sql.
+This module turns the changes into JSON, and `write.sql` stores them in one statement. No other code
+changes a job's row.
 """
 
 import json
@@ -42,16 +42,26 @@ class ThreadRow:
 
 
 @dataclass(frozen=True, slots=True)
-class Change:
-    """One move with its actor, the row it met (None: it opened the job) and the row it leaves (None: it removed it).
+class Fallback:
+    """Marks a lease that a runner got only as the fallback of the job's pool. `fleet` is the runner's."""
 
-    Both are None when it tells of a submission and not of a job.
+    fleet: UUID | None
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """One move, with the job's row before and after it.
+
+    `before` is None for a new job, and `after` for a removed one. Both are None if the move is about
+    a submission.
     """
 
     move: Move
     actor: str
     before: JobRow | None
     after: JobRow | None
+    fallback: Fallback | None = None
+    """This is stored with a new lease, but not in its record, because the ledger knows no pools."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -165,7 +175,7 @@ def _rows(records: Sequence[Record], changes: Sequence[Change]) -> tuple[Documen
             failure = failure_of(change.move, held, change.after)
             ended.append({"token": str(held.token), "ending": str(change.move.type), "failure": failure})
         if change.move.type is RecordType.LEASED:
-            handed.append(_delivery(change.after))
+            handed.append(_new_lease(change.after, change.fallback))
     opened = [_columns(*last[job]) for job, before in first.items() if before is None]
     moved = [
         {"row": _columns(*last[job]), "state": before.state, "token": str(before.token) if before.token else None}
@@ -175,8 +185,9 @@ def _rows(records: Sequence[Record], changes: Sequence[Change]) -> tuple[Documen
     return opened, moved, handed, ended
 
 
-def _delivery(row: JobRow) -> dict[str, object]:
+def _new_lease(row: JobRow, fallback: Fallback | None) -> dict[str, object]:
     assert row.claimed_at is not None
+    fleet = fallback.fleet if fallback else None
     return {
         "token": str(row.token),
         "job_id": str(row.id),
@@ -185,5 +196,6 @@ def _delivery(row: JobRow) -> dict[str, object]:
         "claimed_at": instant(row.claimed_at),
         "ending": "",
         "failure": "",
-        "is_fallback": False,
+        "is_fallback": fallback is not None,
+        "fallback_fleet": str(fleet) if fleet else None,
     }

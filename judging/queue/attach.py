@@ -24,7 +24,7 @@ def attach(job: UUID, *, token: UUID | None, runner: UUID, file: UUID | None, na
     """
     refusal: AttemptFileDuplicate | FileMissing | None = None
     with lock_by_lease(job, "attach", token=token, runner=runner) as locked:
-        row = hear(locked, locked.gate(job, token=token, runner=runner))
+        row = hear(locked, locked.require_holder(job, token=token, runner=runner))
         try:
             attach_held(locked, row, file=file, name=name)
         except (AttemptFileDuplicate, FileMissing) as refused:
@@ -40,7 +40,7 @@ def attach_stored(job: UUID, uploads: Sequence[tuple[str, StoredFile]], *, token
     This very request must have stored the files. No other knows their ids, so they need no lock.
     """
     with lock_by_lease(job, "attach", token=token, runner=runner) as locked:
-        row = hear(locked, locked.gate(job, token=token, runner=runner))
+        row = hear(locked, locked.require_holder(job, token=token, runner=runner))
         assert row.token is not None
         new = [Attachment(delivery_id=row.token, name=_role(name), file=file, created_at=locked.at) for name, file in uploads]
         try:

@@ -28,6 +28,6 @@ def _stand(job: UUID, *, actor: str) -> bool:
         # Asked again under the lock: two may be doing this at once.
         if LedgerRecord.objects.filter(job=job).exists():
             return False
-        locked.stand(locked.jobs[job], actor=actor)
+        locked.record_baseline(locked.jobs[job], actor=actor)
         locked.write()
     return True

@@ -5,13 +5,14 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import timedelta
 from enum import Enum, StrEnum
-from uuid import UUID, uuid4
+from uuid import UUID
 
 from django.conf import settings
 
 from config.shared.database import Clock
 from judging.errors import JobStateWrong, LeaseForeign, LeaseStale, NotFound, NotStarted
 from judging.files import run_outputs
+from judging.ledger.append import Fallback
 from judging.models import Delivery, Job, LedgerRecord, Outcome, OutcomeKind, ProblemVersion
 from judging.queue.fallback_leases import return_from_fallback
 from judging.queue.lock import LockedThread, is_of_fallback, lock_job
@@ -22,7 +23,7 @@ from judging.queue.reap import cancel_over_limit, end_overdue
 from judging.queue.renew import hear
 from judging.queue.report import Report, report
 from judging.queue.runner_locks import is_approved
-from judging.rules.job import JobRow, Scalar
+from judging.rules.job import JobRow
 from judging.rules.limits import head_of, overdue
 from judging.rules.states import Cause, JobState, RecordType
 from judging.rules.transitions import over_limit
@@ -159,11 +160,16 @@ class Word:
 
 def _take_again(word: Word) -> Word:
     """Hand a job that waits again to the runner that contact was lost with: its run is over, and the outcome is there."""
-    token, seconds = uuid4(), int(settings.LIMITS.channel_lease.total_seconds())
-    runner = str(word.runner)
-    lease: dict[str, Scalar] = {"channel": True, "granted": seconds, "runner": runner, "token": str(token)}
-    row = word.locked.move(word.row.id, RecordType.LEASED, actor=f"runner:{runner}", **lease)
-    return Word(word.locked, row, token, word.runner)
+    lost = Delivery.objects.get(token=word.token)
+    row = word.locked.lease(
+        word.row.id,
+        runner=word.runner,
+        granted=int(settings.LIMITS.channel_lease.total_seconds()),
+        channel=True,
+        fallback=Fallback(lost.fallback_fleet) if lost.is_fallback else None,
+    )
+    assert row.token is not None
+    return Word(word.locked, row, row.token, word.runner)
 
 
 def finish(job: UUID, *, runner: UUID, token: UUID | None, output: bytes, in_course: bool = False, key: bytes = b"") -> UUID | None:

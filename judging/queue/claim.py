@@ -1,11 +1,13 @@
-"""claim: one runner takes one job, durably, before the answer is written."""
+"""Give a runner its next job, under a new lease.
 
-import json
-from collections.abc import Sequence
+A claim is one transaction. `pick.sql` chooses a job and locks its thread. This module then leases
+the job through `LockedThread`, and commits before the runner gets its answer.
+"""
+
 from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.conf import settings
@@ -13,66 +15,45 @@ from django.conf import settings
 from config.shared.database import prepared_cursor
 from judging.errors import NotFound, RunnerNotApproved
 from judging.files.presence import is_known_away
+from judging.ledger.append import Fallback
 from judging.notify import Fits
-from judging.queue.lock import COLUMNS, LockedThread, lock_job, read
+from judging.queue.lock import LOCK_COLUMNS, LockedThread, lock_job, locked_thread_from
 from judging.queue.reap import expire_running
 from judging.rules.job import JobRow
 from judging.rules.limits import granted_lease, promised_until
 from judging.rules.states import Cause, JobState, RecordType
-from judging.rules.transitions import row_of
-from judging.transactions import one_statement, one_transaction
+from judging.transactions import one_transaction
 from runners.models import Runner
 
-CLAIM = "SELECT * FROM judge_claim(%s, %s, %s, %s)"
-"""Pick, lease, record, delivery and what travels with the job: one statement, which is its own transaction."""
-CLAIM_URGENT = "SELECT * FROM judge_claim(%s, %s, %s, %s, %s::integer, %s::uuid[])"
-TIDY = f"""
-SELECT {COLUMNS}, p.answer FROM judge_claim(%s, NULL, false, %s, %s::integer, %s::uuid[]) p
-LEFT JOIN LATERAL judge_lock(p.thread, NULL, false) h ON true
-"""
-_LOOKS = 16
-"""Maximum attempts per claim. Each failed attempt first expires an overdue lease, or fails a job without deliveries."""
+MOST_PICKS = 16
+"""A claim picks again after it has ended an expired lease or failed a job, up to this many times."""
 
 
 class Nothing(Enum):
-    """Why a claim answers no job. A runner hears 204 for all of them."""
+    """Why a claim returns no job. The runner gets status 204 in every case."""
 
-    WANT_OF_WORK = "nothing here for this runner: it may wait to be told"
-    PASSED_BY = "there may be work, but other transactions held it: no announcement will follow, so the runner must ask again soon"
-    PAUSED = "the runner is paused: no work is news to it, only that it is resumed"
-    SHUT = "maintenance, or external judging is off: final for this call"
-    HELD_BACK = "the runner has failed several times in a row, and leaves some work to others"
+    WANT_OF_WORK = "nothing"
+    """No job is waiting for this runner. It can sleep until new work is announced."""
+    PASSED_BY = "passed"
+    """A job may be waiting, but another transaction has locked it."""
+    PAUSED = "paused"
+    """The runner is paused. It can sleep until it is resumed."""
+    SHUT = "shut"
+    """The site is in maintenance, or external judging is off. The request does not wait."""
+    HELD_BACK = "held back"
+    """The runner has failed several times in a row, and leaves some jobs to others."""
 
     @property
     def ends_unannounced(self) -> bool:
-        """Return True if nothing will wake a waiting claim, so that it must look again by itself."""
+        """Return True if nothing will wake a waiting claim, so that it must try again by itself."""
         return self in {Nothing.PASSED_BY, Nothing.HELD_BACK}
-
-
-_NOTHING = {
-    "nothing": Nothing.WANT_OF_WORK,
-    "passed": Nothing.PASSED_BY,
-    "paused": Nothing.PAUSED,
-    "shut": Nothing.SHUT,
-    "held back": Nothing.HELD_BACK,
-}
-
-
-def waits_for(runner: Runner, answer: Nothing) -> Fits:
-    """Return the work whose announcement wakes a runner that was answered this; a paused one hears only of itself."""
-    types = frozenset() if answer is Nothing.PAUSED else frozenset(runner.problem_types)
-    languages = None if runner.languages is None else tuple(runner.languages)
-    abilities = (runner.is_ours, runner.lacks_sandbox, runner.room_mib, languages, tuple(runner.withdrawn), *(runner.features or ()))
-    # A runner that is held back must not use up the wake of its equals.
-    own = runner.id if answer is Nothing.HELD_BACK else None
-    return Fits(types, runner.external, runner.pools, abilities=hash(own or abilities))
 
 
 @dataclass(frozen=True, slots=True)
 class Terms:
-    """On what terms a job is handed out: for how many seconds, and whether its runner is on the channel.
+    """The lease that a claim asks for: its length in seconds, and whether it is on the channel.
 
-    A runner that gives way takes no class after `last_class`, and none of the jobs in `passed_over`.
+    A runner that gives way takes no priority after `last_class`, and no job in `passed_over`.
     """
 
     granted: int
@@ -83,7 +64,7 @@ class Terms:
 
 @dataclass(frozen=True, slots=True)
 class ClaimedJob:
-    """A claimed job: its row with the new lease, and the documents that go to the runner unchanged."""
+    """A claimed job: its row with the new lease, and the documents that the runner is sent."""
 
     row: JobRow
     problem_type: str
@@ -101,15 +82,43 @@ class ClaimedJob:
 
     @property
     def outside_id(self) -> str | None:
-        """Under which outside id an earlier delivery handed this work over: to be resumed, not repeated."""
+        """Return the job's id at an outside judge, if an earlier runner has forwarded it there."""
         return self.row.outside_id
 
 
-def claim(runner: UUID, *, lease_seconds: float | None = None) -> ClaimedJob | Nothing:
-    """Hand the oldest job this runner may judge to it, under a fresh lease of the clamped length.
+class Pick(NamedTuple):
+    """The columns of `pick.sql` and `job_documents.sql`. Most are None unless the answer is "ready"."""
 
-    Everything is read at this moment: the runner's approval, types and tags, the lanes' pools, maintenance.
-    Raises RunnerNotApproved when the runner is pending, revoked or gone.
+    answer: str
+    job: UUID
+    config: str
+    is_fallback: bool
+    fleet: UUID | None
+    problem_type: str
+    package: UUID | None
+    package_sha256: str
+    files: list[dict[str, object]]
+    props: str
+    version_props: str
+
+
+# One round trip calls three functions. The result has a row for each open job of the locked thread,
+# and only the row of the picked job has documents.
+_PICK_AND_LOCK = f"""
+SELECT {LOCK_COLUMNS}, {", ".join(Pick._fields)}
+FROM judge_pick(%s, %s, %s::integer, %s::uuid[]) pick
+LEFT JOIN LATERAL judge_lock(pick.thread, NULL, false) locked ON true
+LEFT JOIN LATERAL (
+    SELECT * FROM judge_job_documents(pick.job) WHERE locked.job_id = pick.job OFFSET 0
+) documents ON true
+ORDER BY locked.job_id = pick.job DESC
+"""
+
+
+def claim(runner: UUID, *, lease_seconds: float | None = None) -> ClaimedJob | Nothing:
+    """Lease the next job that this runner may judge. `lease_seconds` is clamped to the site's limits.
+
+    Raises RunnerNotApproved if the runner is pending, revoked or deleted.
     """
     limits = settings.LIMITS
     granted = granted_lease(lease_seconds, default=limits.lease, limits=limits)
@@ -117,87 +126,80 @@ def claim(runner: UUID, *, lease_seconds: float | None = None) -> ClaimedJob | N
 
 
 def claim_on_channel(runner: UUID) -> ClaimedJob | Nothing:
-    """As claim, for a runner on the channel: its lease lasts as long as heartbeats come.
-
-    Raises RunnerNotApproved.
-    """
-    return claim_on(runner, Terms(int(settings.LIMITS.channel_lease.total_seconds()), channel=True))
+    """Claim for a runner on the WebSocket channel, whose heartbeats extend its short lease."""
+    granted = settings.LIMITS.channel_lease
+    return claim_on(runner, Terms(int(granted.total_seconds()), channel=True))
 
 
 def claim_on(runner: UUID, terms: Terms) -> ClaimedJob | Nothing:
-    """Claim on these terms. Raises RunnerNotApproved."""
-    # No runner could fetch a job's files, and some would use up its leases in a second.
+    """Lease the runner's next job on these terms. Raises RunnerNotApproved."""
+    # While the file storage is away, a runner cannot fetch a job's files. It would only use up the
+    # job's tries.
     if is_known_away():
         return Nothing.PASSED_BY
-    for _ in range(_LOOKS):
-        answer = _look(runner, terms)
-        if answer is not None:
-            return answer
-        _tidy(runner, terms)
+    for _ in range(MOST_PICKS):
+        with one_transaction():
+            locked, pick = _pick_and_lock(runner, terms)
+            if locked is None:
+                return Nothing(pick.answer)
+            job = _lease_or_clear(locked, pick, runner, terms)
+            locked.write()
+        if job is not None:
+            return job
     return Nothing.PASSED_BY
 
 
-def _look(runner: UUID, terms: Terms) -> ClaimedJob | Nothing | None:
-    """One look at the queue; None when something stands in the way that must be tidied first."""
-    values: list[Any] = [runner, terms.granted, terms.channel, str(settings.LIMITS.connected_within)]
-    with one_statement(), prepared_cursor() as cursor:
-        if terms.last_class is None:
-            cursor.execute(CLAIM, values)
-        else:
-            cursor.execute(CLAIM_URGENT, [*values, terms.last_class, list(terms.passed_over)])
-        answer, _, *columns = cursor.fetchone()
-    if answer == "unapproved":
+def _pick_and_lock(runner: UUID, terms: Terms) -> tuple[LockedThread | None, Pick]:
+    """Return the thread that `pick.sql` has locked, if any, and that function's answer."""
+    connected_within = str(settings.LIMITS.connected_within)
+    values = [runner, connected_within, terms.last_class, list(terms.passed_over)]
+    with prepared_cursor() as cursor:
+        cursor.execute(_PICK_AND_LOCK, values)
+        rows: list[tuple[Any, ...]] = cursor.fetchall()
+    pick = Pick._make(rows[0][-len(Pick._fields) :])
+    if pick.answer == "unapproved":
         raise RunnerNotApproved
-    return _handed(columns) if answer == "held" else _NOTHING.get(answer)
+    return locked_thread_from(rows), pick
 
 
-def _tidy(runner: UUID, terms: Terms) -> None:
-    """End what a claim met on its way and may not take: a lapsed lease, or a head whose deliveries are used.
+def _lease_or_clear(locked: LockedThread, pick: Pick, runner: UUID, terms: Terms) -> ClaimedJob | None:
+    """Lease the picked job. If something else was picked, end it and return None.
 
-    By the reaper's own function, so that recovery does not wait for cron. What was in the way may be gone by now: the
-    pick is made again, under the lock, and nothing is done to what may be taken.
+    That is an expired lease, or a waiting job that has used up its tries.
     """
-    with one_transaction(), prepared_cursor() as cursor:
-        cursor.execute(TIDY, [runner, str(settings.LIMITS.connected_within), terms.last_class, list(terms.passed_over)])
-        rows: Sequence[Sequence[Any]] = cursor.fetchall()
-        locked, answer = read(rows), rows[0][-1]
-        if locked is None:
-            return
-        if answer == "expired":
-            expire_running(locked, actor="system")
-        else:
-            _give_up(locked)
-        locked.write()
+    if pick.answer == "expired":
+        expire_running(locked, actor="system")
+        return None
 
-
-def _give_up(locked: LockedThread) -> None:
-    """End the head of a locked thread when its deliveries are used."""
-    head = locked.thread.head
-    assert head is not None
-    row = locked.jobs[head]
+    row = locked.jobs[pick.job]
     if row.deliveries >= row.cap:
-        locked.move(head, RecordType.REQUEUED, actor="system", cause=Cause.EXHAUSTED, reason=row.reason)
+        # Despite its name, this record fails the job when its cause is EXHAUSTED.
+        locked.move(row.id, RecordType.REQUEUED, actor="system", cause=Cause.EXHAUSTED, reason=row.reason)
+        return None
 
-
-def _handed(columns: Sequence[Any]) -> ClaimedJob:
-    """The leased job and what travels with it, out of judge_claim's columns."""
-    leased, problem_type, package, package_sha256, files, props, version_props, config = columns
+    row = locked.lease(
+        row.id,
+        runner=runner,
+        granted=terms.granted,
+        channel=terms.channel,
+        fallback=Fallback(pick.fleet) if pick.is_fallback else None,
+    )
     return ClaimedJob(
-        row=row_of(json.loads(leased)),
-        problem_type=problem_type,
-        package=package,
-        package_sha256=package_sha256,
-        files=tuple(json.loads(files)),
-        props=props,
-        version_props=version_props,
-        config=config,
+        row=row,
+        problem_type=pick.problem_type,
+        package=pick.package,
+        package_sha256=pick.package_sha256,
+        files=tuple(pick.files),
+        props=pick.props,
+        version_props=pick.version_props,
+        config=pick.config,
     )
 
 
 def undo_delivery(job: UUID, *, token: UUID) -> None:
-    """Take back a delivery whose answer never left, if it is still current and was never heard of.
+    """Return a job to the queue, because the answer to its claim could not be sent.
 
-    Does nothing otherwise: then another runner holds the job rightly.
+    Do nothing if that lease has ended, or if the runner has used it after all.
     """
     with one_transaction():
         try:
@@ -210,3 +212,22 @@ def undo_delivery(job: UUID, *, token: UUID) -> None:
         free = settings.LIMITS.free_refunds
         locked.end_lease(job, RecordType.REQUEUED, actor="system", cause=Cause.UNDONE, free=free)
         locked.write()
+
+
+def waits_for(runner: Runner, answer: Nothing) -> Fits:
+    """Describe the work whose announcement should wake a runner that got this answer."""
+    # No work wakes a paused runner.
+    types = frozenset() if answer is Nothing.PAUSED else frozenset(runner.problem_types)
+    # An announcement wakes only one of the runners that have equal abilities. A runner that is held
+    # back might refuse the job, so it counts as equal to no other.
+    if answer is Nothing.HELD_BACK:
+        return Fits(types, runner.external, runner.pools, abilities=hash(runner.id))
+    abilities = (
+        runner.is_ours,
+        runner.lacks_sandbox,
+        runner.room_mib,
+        None if runner.languages is None else tuple(runner.languages),
+        tuple(runner.withdrawn),
+        *(runner.features or ()),
+    )
+    return Fits(types, runner.external, runner.pools, abilities=hash(abilities))

@@ -35,7 +35,7 @@ def _delete(submission: UUID, *, by: str, reason: str, forget_keys: bool) -> boo
         return False
     if forget_keys:
         Ticket.objects.filter(submission=submission).delete()
-    locked.tell(submission, RecordType.WITHDRAWN, actor=by, reason=reason, forget_keys=forget_keys)
+    locked.record_for_submission(submission, RecordType.WITHDRAWN, actor=by, reason=reason, forget_keys=forget_keys)
     for job in [job for job in locked.jobs.values() if job.submission == submission and job.state in OPEN]:
         locked.move(job.id, RecordType.DELETE_MARKED, actor=by, reason=reason)
     locked.write()

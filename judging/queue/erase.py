@@ -48,7 +48,7 @@ def _erase_content(locked: LockedThread, submission: UUID, *, by: str, proving: 
     results = Result.objects.filter(submission=submission)
     unsalted = [str(job) for job in results.filter(salt="").order_by("job").values_list("job", flat=True)]
     blanked = [job for job in unsalted if job not in proving]
-    locked.tell(submission, RecordType.ERASED, actor=by, whole=False, blanked=blanked)
+    locked.record_for_submission(submission, RecordType.ERASED, actor=by, whole=False, blanked=blanked)
     locked.write()
     results.filter(job__in=[UUID(job) for job in blanked]).update(**dict(zip(DOCUMENTS, BLANK_DOCUMENTS, strict=True)))
     for result in results.exclude(salt=""):
@@ -84,9 +84,9 @@ def erase_whole(submissions: QuerySet[Submission], *, by: str, most: int | None 
 
 def _erase_whole(locked: LockedThread, submissions: list[UUID], *, by: str) -> list[UUID]:
     for job in locked.jobs_of(submissions):
-        locked.reclaim(job, actor=by)
+        locked.record_removal(job, actor=by)
     for submission in submissions:
-        locked.tell(submission, RecordType.ERASED, actor=by, whole=True, blanked=[])
+        locked.record_for_submission(submission, RecordType.ERASED, actor=by, whole=True, blanked=[])
     locked.write()
     files = _delete_files(submissions)
     Result.objects.filter(submission__in=submissions).delete()

@@ -36,7 +36,7 @@ def _set(submission: UUID, kind: RecordType, *, by: str, reason: str) -> None:
         written = {"excluded_at": locked.at, "excluded_reason": reason} if excluded else {"excluded_at": None, "excluded_reason": ""}
         if not live.filter(excluded_at__isnull=excluded).update(**written):
             raise _unchanged(excluded=excluded) if live.exists() else NotFound
-        locked.tell(submission, kind, actor=by, reason=reason)
+        locked.record_for_submission(submission, kind, actor=by, reason=reason)
         locked.write()
 
 

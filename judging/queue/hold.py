@@ -51,7 +51,7 @@ def amend(submission: UUID, *, props: str, reason: str) -> None:
         if salt is None or Job.objects.filter(submission=submission, fence__gt=0).exists():
             return
         digest = hashlib.sha256(f"{salt}{props}".encode()).hexdigest()
-        locked.tell(submission, RecordType.AMENDED, actor="system", props=digest, reason=reason)
+        locked.record_for_submission(submission, RecordType.AMENDED, actor="system", props=digest, reason=reason)
         locked.write()
         live.update(props=props)
         # This lets a trigger work out again what the thread's next job needs of a runner.

@@ -1,20 +1,25 @@
-"""A thread under its lock: the only way to move a job.
+"""Lock a thread, and change its jobs. Every change of a job goes through `LockedThread`.
 
-Every verb opens one transaction, holds one thread, reads the clock after the lock, moves jobs by pure rules,
-and writes once. What is read here cannot change until the transaction ends.
+A thread is a group of jobs that run one at a time, usually the attempts at one submission.
+An operation uses it like this:
+
+    with one_transaction():
+        locked = lock_job(job)         # Lock the thread, then read the clock and the jobs.
+        locked.move(job, kind, ...)    # Apply a rule of judging/rules/transitions.py, in memory.
+        locked.write()                 # Store the changed jobs and their ledger records.
 """
 
-from collections.abc import Sequence
-from dataclasses import dataclass, field
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import Any
-from uuid import UUID
+from uuid import UUID, uuid4
 
 from django.db import connection
 
 from config.shared.database import prepared_cursor
 from judging.errors import JobStateWrong, LeaseForeign, LeaseStale, NotFound
-from judging.ledger.append import Change, Outcome, Route, Statement, ThreadRow, append, append_all
+from judging.ledger.append import Change, Fallback, Outcome, Route, Statement, ThreadRow, append, append_all
 from judging.ledger.covered import SUBMISSION, TICKET
 from judging.ledger.records import row_document
 from judging.models import Delivery
@@ -26,116 +31,77 @@ from judging.rules.transitions import apply
 
 _JOB = [column_of(name) for name in JobRow._fields]
 _THREAD = ["id", "organization", "lane_id", "n", "tail", "last_at", "head", "claimable"]
-COLUMNS = ", ".join(["h.at", *(f"h.thread_{name}" for name in _THREAD), *(f"h.job_{name}" for name in _JOB)])
-LOCK = f"SELECT {COLUMNS} FROM judge_lock(%s, %s, %s) h"
-LOCK_EACH = f"""
-SELECT {COLUMNS} FROM unnest(%s::uuid[]) WITH ORDINALITY each (job, place), LATERAL judge_lock(NULL, each.job, true) h ORDER BY each.place
-"""
-FINISHED_BEFORE = f"""
-SELECT {", ".join(_JOB)} FROM judging_job WHERE thread_id = %s AND finished_at < %s ORDER BY finished_at, id
-"""
-JOBS_OF = f"""
-SELECT {", ".join(_JOB)} FROM judging_job WHERE thread_id = %s AND submission_id = ANY (%s) ORDER BY created_at, id
-"""
 _STATE = _JOB.index("state")
+
+LOCK_COLUMNS = ", ".join(
+    [
+        "locked.at",
+        *(f"locked.thread_{name}" for name in _THREAD),
+        *(f"locked.job_{name}" for name in _JOB),
+    ]
+)
+"""The columns of `lock.sql`, in the order that `locked_thread_from` expects."""
+_LOCK = f"SELECT {LOCK_COLUMNS} FROM judge_lock(%s, %s, %s) locked"
+_LOCK_EACH = f"""
+SELECT {LOCK_COLUMNS}
+FROM unnest(%s::uuid[]) WITH ORDINALITY each (job, place), LATERAL judge_lock(NULL, each.job, true) locked
+ORDER BY each.place
+"""
+_FINISHED_BEFORE = f"""
+SELECT {", ".join(_JOB)} FROM judging_job
+WHERE thread_id = %s AND finished_at < %s ORDER BY finished_at, id
+"""
+_JOBS_OF = f"""
+SELECT {", ".join(_JOB)} FROM judging_job
+WHERE thread_id = %s AND submission_id = ANY (%s) ORDER BY created_at, id
+"""
 
 
 @dataclass(slots=True)
 class LockedThread:
-    """One locked thread: its open jobs and the one asked for, and what the verb does to them.
-
-    `at` is the database's clock after the lock, never before the thread's last record.
-    """
+    """A locked thread, with the changes that an operation has made and not yet written."""
 
     thread: ThreadRow
     at: datetime
+    """The database's time after the lock was taken. It is never before the thread's last record."""
     jobs: dict[UUID, JobRow]
+    """The thread's open jobs, and the job that `lock_job` was asked for."""
     changes: list[Change] = field(default_factory=list)
     also: list[Statement] = field(default_factory=list)
 
     def move(self, job: UUID, kind: RecordType, *, actor: str, **data: Scalar | dict[str, Any]) -> JobRow:
-        """Apply one move to one job. Raises judging.rules.transitions.Illegal when the rules refuse it."""
+        """Apply a move to a job, and return its new row. Raises Illegal if the rules forbid the move.
+
+        `kind`, `actor` and `data` become the move's record in the ledger.
+        """
         before = self.jobs.get(job)
-        plain: dict[str, Any] = {name: str(value) if isinstance(value, str) else value for name, value in data.items()}
-        move = Move(kind, job, self.at, plain, self.thread.n + len(self.changes) + 1)
+        # The ledger stores a member of a StrEnum as a plain string.
+        plain = {name: str(value) if isinstance(value, str) else value for name, value in data.items()}
+        move = self._next_move(kind, job, plain)
         after = apply(before, move)
         self.changes.append(Change(move, actor, before, after))
         self.jobs[job] = after
         return after
 
-    def reclaim(self, row: JobRow, *, actor: str) -> None:
-        """Record that a finished job's row is removed. Raises Illegal for an open one."""
-        if row.state not in FINISHED:
-            raise Illegal("reclaimed while it was not finished")
-        move = Move(RecordType.RECLAIMED, row.id, self.at, {}, self.thread.n + len(self.changes) + 1)
-        self.changes.append(Change(move, actor, row, None))
-        self.jobs.pop(row.id, None)
+    def lease(self, job: UUID, *, runner: UUID, granted: int, channel: bool, fallback: Fallback | None) -> JobRow:
+        """Lease a waiting job to a runner for `granted` seconds, under a new token."""
+        row = self.move(
+            job,
+            RecordType.LEASED,
+            actor=f"runner:{runner}",
+            runner=str(runner),
+            token=str(uuid4()),
+            granted=granted,
+            channel=channel,
+        )
+        self.changes[-1] = replace(self.changes[-1], fallback=fallback)
+        return row
 
-    def stand(self, row: JobRow, *, actor: str) -> None:
-        """Record a job that was there before the ledger, as it stands. Raises Illegal when it cannot stand so."""
-        told: dict[str, Any] = {**row_document(row), "sent": SUBMISSION.read(row.submission), "ticket": TICKET.read(row.submission)}
-        move = Move(RecordType.BASELINE, row.id, self.at, told, self.thread.n + len(self.changes) + 1)
-        self.changes.append(Change(move, actor, row, apply(None, move)))
+    def require_holder(self, job: UUID, *, token: UUID | None, runner: UUID) -> JobRow:
+        """Return the job if this runner holds it under this token. Otherwise raise the protocol's refusal.
 
-    def tell(self, submission: UUID, kind: RecordType, *, actor: str, **data: Any) -> None:
-        """Record what happened to a submission and to none of its jobs. The caller has changed the submission's row."""
-        move = Move(kind, submission, self.at, data, self.thread.n + len(self.changes) + 1)
-        self.changes.append(Change(move, actor, None, None))
-
-    def finished_before(self, moment: datetime) -> list[JobRow]:
-        """The thread's jobs that finished before a moment, oldest first."""
-        with connection.cursor() as cursor:
-            cursor.execute(FINISHED_BEFORE, [self.thread.id, moment])
-            return [_job(row) for row in cursor.fetchall()]
-
-    def jobs_of(self, submissions: Sequence[UUID]) -> list[JobRow]:
-        """The jobs of these submissions of the thread, oldest first."""
-        with connection.cursor() as cursor:
-            cursor.execute(JOBS_OF, [self.thread.id, list(submissions)])
-            return [_job(row) for row in cursor.fetchall()]
-
-    def end_lease(self, job: UUID, kind: RecordType, *, actor: str, **data: Scalar) -> JobRow:
-        """End a lease that brought no verdict. That of a fallback is not counted, and its record says so.
-
-        An urgent job that comes back gives way to a newer urgent attempt at the same submission that waits.
-        """
-        token = self.jobs[job].token
-        if is_of_fallback(token):
-            data["fallback"] = True
-        row = self.move(job, kind, actor=actor, token=str(token), **data)
-        heir = displaced_on_return(row, self.jobs.values())
-        if heir is None:
-            return row
-        return self.move(job, RecordType.DISPLACED, actor=actor, by=str(heir.id))
-
-    def also_run(self, sql: str, values: Sequence[Any]) -> None:
-        """Have a writing statement of the verb's own run together with `write`, in its one round trip."""
-        self.also.append(Statement(sql, values))
-
-    def write(self) -> None:
-        """Write what was moved, if anything; announce what finished, and work that became claimable."""
-        if not self.changes:
-            return
-        route = append(self._outcome(), also=self.also)
-        announce(*self._told(), *([work_of(route)] if route is not None else []))
-
-    def _outcome(self) -> Outcome:
-        return Outcome(self.thread, self.changes, head_of(self.jobs.values()), self.at)
-
-    def _told(self) -> set[Event]:
-        """Forget what is written now; whom it concerns."""
-        # A sweep or a claim may have ended the job too: clients may wait for this submission.
-        ends = (change.after for change in self.changes if change.after and change.after.state in FINISHED)
-        told: set[Event] = {Judged(row.submission) for row in ends}
-        self.changes, self.also = [], []
-        return told
-
-    def gate(self, job: UUID, *, token: UUID | None, runner: UUID) -> JobRow:
-        """The one gate of a held job: exists, token current, owner, running, in this order.
-
-        `token` is None when what came could not be a token: it matches nothing, least of all "no lease".
-        A lease whose deadline has passed is still good until a sweep or a claim ends it.
-        Raises NotFound, LeaseStale, LeaseForeign, JobStateWrong; the last one also when its outcome has arrived.
+        `token` is None if the runner sent something that is not a token.
+        A lease that is past its deadline is still valid, until the reaper or a claim ends it.
         """
         row = self.jobs.get(job)
         if row is None:
@@ -148,78 +114,155 @@ class LockedThread:
             raise JobStateWrong
         return row
 
+    def end_lease(self, job: UUID, kind: RecordType, *, actor: str, **data: Scalar) -> JobRow:
+        """End a lease that brought no verdict, and return the job's new row."""
+        token = self.jobs[job].token
+        if is_of_fallback(token):
+            # This tells the rules not to count the lease as one of the job's tries.
+            data["fallback"] = True
+        row = self.move(job, kind, actor=actor, token=str(token), **data)
+        # Only one urgent attempt at a submission may wait. If a newer one does, it replaces this one.
+        newer = displaced_on_return(row, self.jobs.values())
+        if newer is None:
+            return row
+        return self.move(job, RecordType.DISPLACED, actor=actor, by=str(newer.id))
 
-def is_of_fallback(token: UUID | None) -> bool:
-    """Return True if the runner got this lease only as a fallback."""
-    return token is not None and Delivery.objects.filter(token=token, is_fallback=True).exists()
+    def record_removal(self, row: JobRow, *, actor: str) -> None:
+        """Record that a finished job's row will be deleted. Raises Illegal for an open job."""
+        if row.state not in FINISHED:
+            raise Illegal("reclaimed while it was not finished")
+        move = self._next_move(RecordType.RECLAIMED, row.id, {})
+        self.changes.append(Change(move, actor, row, None))
+        self.jobs.pop(row.id, None)
 
+    def record_baseline(self, row: JobRow, *, actor: str) -> None:
+        """Record the whole row of a job that is older than the ledger. Raises Illegal for an invalid row."""
+        data = {
+            **row_document(row),
+            "sent": SUBMISSION.read(row.submission),
+            "ticket": TICKET.read(row.submission),
+        }
+        move = self._next_move(RecordType.BASELINE, row.id, data)
+        self.changes.append(Change(move, actor, row, apply(None, move)))
 
-def work_of(route: Route) -> Work:
-    """Return what waiting runners are told of work that became claimable."""
-    return Work(route.problem_type, route.external, route.pools, route.failed)
+    def record_for_submission(self, submission: UUID, kind: RecordType, *, actor: str, **data: Any) -> None:
+        """Record a change that the caller has made to a submission's row. No job changes."""
+        move = self._next_move(kind, submission, data)
+        self.changes.append(Change(move, actor, None, None))
 
+    def finished_before(self, moment: datetime) -> list[JobRow]:
+        """Return the thread's jobs that finished before a moment, oldest first."""
+        with connection.cursor() as cursor:
+            cursor.execute(_FINISHED_BEFORE, [self.thread.id, moment])
+            return [_job(row) for row in cursor.fetchall()]
 
-def write_all(threads: Sequence[LockedThread]) -> None:
-    """Write what was moved in several threads, in one round trip, and announce each thing once.
+    def jobs_of(self, submissions: Sequence[UUID]) -> list[JobRow]:
+        """Return this thread's jobs for these submissions, oldest first."""
+        with connection.cursor() as cursor:
+            cursor.execute(_JOBS_OF, [self.thread.id, list(submissions)])
+            return [_job(row) for row in cursor.fetchall()]
 
-    Announcements and other additions belong to a single lock, and must be empty here.
-    """
-    moved = [locked for locked in threads if locked.changes]
-    if not moved:
-        return
-    routes = append_all([locked._outcome() for locked in moved])
-    announce(*{event for locked in moved for event in locked._told()}, *{work_of(route) for route in routes})
+    def also_run(self, sql: str, values: Sequence[Any]) -> None:
+        """Send another writing statement together with `write`, which saves a round trip."""
+        self.also.append(Statement(sql, values))
 
+    def write(self) -> None:
+        """Store the changes. After the commit, announce finished jobs and newly claimable work."""
+        if not self.changes:
+            return
+        route = append(self._outcome(), also=self.also)
+        events = list(self._take_events())
+        if route is not None:
+            events.append(work_of(route))
+        announce(*events)
 
-def read(rows: Sequence[Sequence[Any]]) -> LockedThread | None:
-    """Make a lock from rows that start with COLUMNS; None for an unknown or skipped thread."""
-    if not rows or rows[0][0] is None:
-        return None
-    at, *thread = rows[0][: 1 + len(_THREAD)]
-    width = 1 + len(_THREAD)
-    found = [row[width : width + len(_JOB)] for row in rows]
-    jobs = [_job(values) for values in found if values[_STATE] is not None]
-    return LockedThread(ThreadRow(*thread), at, {job.id: job for job in jobs})
+    def _next_move(self, kind: RecordType, subject: UUID, data: Mapping[str, Any]) -> Move:
+        number = self.thread.n + len(self.changes) + 1
+        return Move(kind, subject, self.at, data, number)
 
+    def _outcome(self) -> Outcome:
+        return Outcome(self.thread, self.changes, head_of(self.jobs.values()), self.at)
 
-def _job(values: Sequence[Any]) -> JobRow:
-    """A row out of values in the order of `_JOB`."""
-    return JobRow._make([*values[:_STATE], JobState(values[_STATE]), *values[_STATE + 1 :]])
-
-
-def _lock(thread: UUID | None, job: UUID | None, *, skip_locked: bool) -> LockedThread | None:
-    with prepared_cursor() as cursor:
-        cursor.execute(LOCK, [thread, job, skip_locked])
-        return read(cursor.fetchall())
+    def _take_events(self) -> set[Event]:
+        """Clear the changes that were written, and return an event for each job that they finished."""
+        rows = [change.after for change in self.changes if change.after]
+        self.changes, self.also = [], []
+        return {Judged(row.submission) for row in rows if row.state in FINISHED}
 
 
 def lock_thread(thread: UUID) -> LockedThread:
-    """Lock a thread that exists. Raises NotFound when it does not."""
-    locked = _lock(thread, None, skip_locked=False)
+    """Lock a thread. Raises NotFound if it does not exist."""
+    locked = _lock(thread, None)
     if locked is None:
         raise NotFound
     return locked
 
 
 def lock_job(job: UUID) -> LockedThread:
-    """Lock the thread of a job; the job is among `jobs`, open or not. Raises NotFound for an unknown id."""
-    locked = _lock(None, job, skip_locked=False)
+    """Lock the thread of a job, which may be open or finished. Raises NotFound for an unknown job."""
+    locked = _lock(None, job)
     if locked is None or job not in locked.jobs:
         raise NotFound
     return locked
 
 
-def lock_free_jobs(jobs: Sequence[UUID]) -> list[tuple[UUID, LockedThread]]:
-    """Lock the threads of these jobs. Skip those that another transaction has locked, and jobs that no longer exist.
+def _lock(thread: UUID | None, job: UUID | None) -> LockedThread | None:
+    with prepared_cursor() as cursor:
+        cursor.execute(_LOCK, [thread, job, False])
+        return locked_thread_from(cursor.fetchall())
 
-    Nothing is waited for, so two that hold many at once do not lock each other out.
+
+def lock_free_jobs(jobs: Sequence[UUID]) -> list[tuple[UUID, LockedThread]]:
+    """Lock the threads of these jobs, and return each job with its thread.
+
+    Threads that are already locked are skipped, so two callers cannot deadlock. So are unknown jobs.
     """
     with prepared_cursor() as cursor:
-        cursor.execute(LOCK_EACH, [list(jobs)])
+        cursor.execute(_LOCK_EACH, [list(jobs)])
         rows = cursor.fetchall()
-    threads: dict[UUID, list[Sequence[Any]]] = {}
+    rows_by_thread: dict[UUID, list[Sequence[Any]]] = {}
     for row in rows:
-        threads.setdefault(row[1], []).append(row)
-    each = [locked for found in threads.values() if (locked := read(found)) is not None]
-    by_job = {job: locked for locked in each for job in locked.jobs}
+        rows_by_thread.setdefault(row[1], []).append(row)
+    by_job: dict[UUID, LockedThread] = {}
+    for thread_rows in rows_by_thread.values():
+        if locked := locked_thread_from(thread_rows):
+            by_job |= dict.fromkeys(locked.jobs, locked)
     return [(job, by_job[job]) for job in jobs if job in by_job]
+
+
+def write_all(threads: Sequence[LockedThread]) -> None:
+    """Write the changes of several threads in one round trip. They must not have used `also_run`."""
+    changed = [locked for locked in threads if locked.changes]
+    if not changed:
+        return
+    routes = append_all([locked._outcome() for locked in changed])
+    events: set[Event] = {work_of(route) for route in routes}
+    for locked in changed:
+        events |= locked._take_events()
+    announce(*events)
+
+
+def locked_thread_from(rows: Sequence[Sequence[Any]]) -> LockedThread | None:
+    """Build a LockedThread from rows that begin with LOCK_COLUMNS. Return None if nothing was locked."""
+    if not rows or rows[0][0] is None:
+        return None
+    first_job_column = 1 + len(_THREAD)
+    at, *thread = rows[0][:first_job_column]
+    job_columns = [row[first_job_column : first_job_column + len(_JOB)] for row in rows]
+    jobs = [_job(values) for values in job_columns if values[_STATE] is not None]
+    return LockedThread(ThreadRow(*thread), at, {job.id: job for job in jobs})
+
+
+def _job(values: Sequence[Any]) -> JobRow:
+    """Build a row from values in the order of `_JOB`."""
+    return JobRow._make([*values[:_STATE], JobState(values[_STATE]), *values[_STATE + 1 :]])
+
+
+def is_of_fallback(token: UUID | None) -> bool:
+    """Return True if the runner got this lease only because it serves the fallback of the job's pool."""
+    return token is not None and Delivery.objects.filter(token=token, is_fallback=True).exists()
+
+
+def work_of(route: Route) -> Work:
+    """Return the event that wakes the runners for newly claimable work."""
+    return Work(route.problem_type, route.external, route.pools, route.failed)

@@ -12,7 +12,7 @@ from judging.files import run_outputs
 from judging.models import Outcome, OutcomeKind, Problem, Submission
 from judging.queue.batches import each_safely
 from judging.queue.lock import LockedThread, lock_job
-from judging.queue.report import Report, judge, verdict_in
+from judging.queue.report import Report, take_verdict, verdict_in
 from judging.queue.verdicts import Unreadable, verdict_of
 from judging.rules.job import JobRow
 from judging.rules.states import RecordType
@@ -93,7 +93,7 @@ def _end(outcome: Outcome, said: Report | str) -> bool:
     elif isinstance(said, str):
         _fail(locked, whose, said)
     else:
-        judge(locked, whose, said)
+        take_verdict(locked, whose, said)
     locked.write()
     return True
 

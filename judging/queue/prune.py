@@ -62,7 +62,7 @@ def _prune_thread(thread: UUID, *, before: datetime) -> int:
         locked = lock_thread(thread)
         rows = locked.finished_before(before)
         for row in rows:
-            locked.reclaim(row, actor="system")
+            locked.record_removal(row, actor="system")
         locked.write()
         ids = [row.id for row in rows]
         Ticket.objects.filter(job__in=ids).delete()

@@ -16,7 +16,7 @@ def release(job: UUID, *, token: UUID | None, runner: UUID) -> None:
     """
     actor = f"runner:{runner}"
     with lock_by_lease(job, "release", token=token, runner=runner) as locked:
-        row = locked.gate(job, token=token, runner=runner)
+        row = locked.require_holder(job, token=token, runner=runner)
         free = settings.LIMITS.free_releases
         if Runner.objects.filter(id=runner, withdrawn__contains=[str(row.version)]).exists():
             # It does not get the job again, so this cannot loop. Each runner of a pool may have to find a lost package by itself.

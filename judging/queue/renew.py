@@ -30,7 +30,7 @@ def renew(job: UUID, *, token: UUID | None, runner: UUID, lease_seconds: float |
     Without a length: the one this delivery was granted. Raises what the gate raises.
     """
     with lock_by_lease(job, "renew", token=token, runner=runner) as locked:
-        row = locked.gate(job, token=token, runner=runner)
+        row = locked.require_holder(job, token=token, runner=runner)
         row = extend(locked, row, lease_seconds=lease_seconds)
         locked.write()
     assert row.token is not None
@@ -76,7 +76,7 @@ def progress(job: UUID, *, token: UUID | None, runner: UUID, outside_id: str | N
     outside = None if outside_id is None else _outside(outside_id)
     admitted = True
     with lock_by_lease(job, "progress", token=token, runner=runner) as locked:
-        row = extend(locked, locked.gate(job, token=token, runner=runner), lease_seconds=None)
+        row = extend(locked, locked.require_holder(job, token=token, runner=runner), lease_seconds=None)
         if outside is not None:
             admitted = _admit(locked, row, outside)
         locked.write()

@@ -17,7 +17,7 @@ BEGIN
     LOOP
         spares := ARRAY(SELECT s.id FROM judge_spares_for(heap.id, heap.needs, p_silent, p_connected) s LIMIT 20);
         CONTINUE WHEN spares = '{}';
-        -- BETWEEN, as in claim.sql.
+        -- BETWEEN, as in pick.sql.
         jobs := jobs || ARRAY(
             SELECT j.id FROM (
                 SELECT t.head FROM judging_thread t

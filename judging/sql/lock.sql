@@ -7,7 +7,7 @@
 -- A thread without open jobs returns one row whose job columns are NULL. The columns are plain, not two composite values,
 -- because PostgreSQL unpacks a composite value again for each field that is read.
 --
--- claim.sql explains the planner's settings.
+-- pick.sql explains the planner's settings.
 CREATE OR REPLACE FUNCTION judge_lock(p_thread uuid, p_job uuid, p_skip boolean)
 RETURNS TABLE (
     at timestamptz, thread_id uuid, thread_organization uuid, thread_lane_id uuid, thread_n bigint, thread_tail bytea,

@@ -7,7 +7,7 @@
 -- `fresh` is true when this made work claimable; the other columns then say which runners to notify, and which have failed at
 -- this work and need not hear of it first.
 --
--- claim.sql explains the planner's settings.
+-- pick.sql explains the planner's settings.
 CREATE OR REPLACE FUNCTION judge_write(
     p_thread uuid, p_was bigint, p_n bigint, p_tail bytea, p_at timestamptz,
     p_head uuid, p_priority integer, p_created timestamptz, p_place bigint, p_running uuid,
@@ -49,9 +49,6 @@ BEGIN
     END LOOP;
     IF p_handed <> '[]'::jsonb THEN
         INSERT INTO judging_delivery SELECT * FROM jsonb_populate_recordset(NULL::judging_delivery, p_handed);
-        -- Only a late result is leased here, to the runner that lost the job. A fallback stays one.
-        UPDATE judging_delivery d SET is_fallback = true, fallback_fleet = lost.fallback_fleet FROM judging_delivery lost
-            WHERE d.token = (p_handed->0->>'token')::uuid AND lost.job_id = d.job_id AND lost.fence = d.fence - 1 AND lost.is_fallback;
     END IF;
     SELECT t.* INTO was FROM judging_thread t WHERE t.id = p_thread;
     UPDATE judging_thread t SET

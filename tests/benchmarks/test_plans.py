@@ -8,7 +8,7 @@ from django.db import connection, transaction
 
 from judging import queue
 from judging.capacity.queries import with_contact
-from judging.queue.claim import CLAIM
+from judging.transactions import joint_transaction
 from runners.models import Runner
 from tests.benchmarks.filler import fill
 from tests.benchmarks.load import FOREIGN, library, machines
@@ -19,7 +19,7 @@ LANES = 200
 MOST_BUFFERS = 250
 # More rows make the indexes deeper, which costs a pick four to six pages.
 MOST_GROWTH = 10
-PICK = "SELECT answer, thread FROM judge_claim(%s, NULL, false)"
+PICK = "SELECT answer, thread FROM judge_pick(%s)"
 SCANS = "SELECT relname, seq_scan FROM pg_stat_xact_user_tables WHERE relname = ANY(%s) ORDER BY relname"
 # Tables that grow with the queue, its past, or the number of runners.
 LARGE = ["judging_thread", "judging_job", "judging_submission", "judging_submissionfile", "judging_ledgerrecord", "judging_delivery"]
@@ -108,10 +108,10 @@ CASES = {
 
 
 def scans_nothing(runner):
-    with transaction.atomic():
+    with joint_transaction():
         before = run(SCANS, LARGE)
         for _ in range(PLANNED):
-            run(CLAIM, runner, 600, False, "2 minutes")
+            queue.claim(runner)
         return run(SCANS, LARGE) == before
 
 

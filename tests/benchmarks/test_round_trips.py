@@ -20,18 +20,18 @@ def asked():
 
 def functions(context):
     """Return the queries of a block: the functions of the queue by name, transactions by their words, the rest as `other`."""
-    names = ("judge_authenticate", "judge_claim", "judge_report", "judge_lock", "judge_write", "pg_notify", "BEGIN", "COMMIT")
+    names = ("judge_authenticate", "judge_pick", "jobs_done", "judge_lock", "judge_write", "pg_notify", "BEGIN", "COMMIT")
     return [next((name for name in names if name in query["sql"]), query["sql"].strip()[:60]) for query in context.captured_queries]
 
 
-def test_a_claim_is_one_statement(asked):
+def test_a_claim_reads_once_and_writes_once(asked):
     submission()
     machine = box()
 
     with asked() as context:
         queue.claim(machine.id)
 
-    assert functions(context) == ["judge_claim"]
+    assert functions(context) == ["BEGIN", "judge_pick", "judge_write", "COMMIT"]
 
 
 def test_a_claim_in_vain_asks_once(asked):
@@ -40,7 +40,7 @@ def test_a_claim_in_vain_asks_once(asked):
     with asked() as context:
         queue.claim(machine.id)
 
-    assert functions(context) == ["judge_claim"]
+    assert functions(context) == ["BEGIN", "judge_pick", "COMMIT"]
 
 
 def test_a_renewal_reads_once_and_writes_once(asked):
@@ -54,7 +54,7 @@ def test_a_renewal_reads_once_and_writes_once(asked):
     assert functions(context) == ["BEGIN", "judge_lock", "judge_write", "COMMIT"]
 
 
-def test_a_report_is_one_statement(asked):
+def test_a_report_reads_once_and_writes_twice(asked):
     submission()
     machine = box()
     row = claimed(machine).row
@@ -63,7 +63,7 @@ def test_a_report_is_one_statement(asked):
         queue.report(row.id, Report(verdict="Accepted"), token=row.token, runner=machine.id)
 
     # Outside a server the word to those who wait is a statement of its own; a server gathers many into one.
-    assert functions(context) == ["judge_report", "pg_notify"]
+    assert functions(context) == ["BEGIN", "judge_lock", "jobs_done", "judge_write", "COMMIT", "pg_notify"]
 
 
 def test_a_runners_call_asks_who_it_is_and_whether_the_doors_are_open_at_once(asked, client):
@@ -77,7 +77,10 @@ def test_a_runners_call_asks_who_it_is_and_whether_the_doors_are_open_at_once(as
     # The other one notes, every half minute, that the runner was seen.
     assert [name for name in functions(context) if not name.startswith("UPDATE")] == [
         "judge_authenticate",
-        "judge_claim",
+        "BEGIN",
+        "judge_pick",
+        "judge_write",
+        "COMMIT",
     ]
 
 

@@ -161,11 +161,11 @@ def test_a_whole_verdict_has_five_calls_with_few_statements(site):
 
     # BEGIN and COMMIT count.
     assert [(call.path, call.statements) for call in calls] == [
-        ("jobs/claim", 2),
+        ("jobs/claim", 5),
         ("jobs/ID/progress", 5),
         ("files/ID", 2),
         ("files/batch", 11),
-        ("jobs/ID/report", 2),
+        ("jobs/ID/report", 6),
     ]
 
 

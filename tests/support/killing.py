@@ -1,7 +1,6 @@
 """End the server's side of a session at a chosen moment of a verb, as a failing database does.
 
-Moments: before each statement, before each COMMIT, and after a COMMIT, or a statement that is a transaction by itself,
-whose answer never comes.
+Moments: before each statement, before each COMMIT, and after a COMMIT whose answer never comes.
 """
 
 from __future__ import annotations
@@ -14,9 +13,6 @@ from typing import Any
 
 from django.db import OperationalError, connection
 from django.db.backends.base.base import BaseDatabaseWrapper
-
-BY_THEMSELVES = ("SELECT * FROM judge_claim", "SELECT * FROM judge_report")
-"""Each of these is a whole transaction: its COMMIT is not a separate call."""
 
 
 @dataclass
@@ -40,12 +36,7 @@ class Session:
         """Django's wrapper around each statement."""
         words = " ".join(sql.split())[:60]
         self.arrives(words)
-        answer = execute(sql, *rest)
-        if not connection.in_atomic_block and words.startswith(BY_THEMSELVES):
-            self.committed()
-            if self.arrives(f"the answer of {words}"):
-                raise OperationalError("the connection was lost before the answer came")
-        return answer
+        return execute(sql, *rest)
 
 
 def terminate(pid: int, *, by: BaseDatabaseWrapper) -> None:

@@ -346,7 +346,7 @@ def test_erasing_is_no_way_to_change_a_result(lesson):
 
     with one_transaction():
         locked = lock_thread(sent.get().thread_id)
-        locked.tell(sent.get().id, RecordType.ERASED, actor="user:1", whole=False, blanked=[])
+        locked.record_for_submission(sent.get().id, RecordType.ERASED, actor="user:1", whole=False, blanked=[])
         locked.write()
 
     assert diverged().words == "erased a submission that was not withdrawn"

@@ -1,13 +1,9 @@
-"""Waiting runners are told of the jobs that a result makes claimable: the report in one statement announces like every other verb."""
-
-import importlib
+"""Waiting runners are told of the jobs that a result makes claimable."""
 
 import pytest
 
 from judging.notify import Judged, Work
 from tests.support.queue import claimed, report
-
-module = importlib.import_module("judging.queue.report")  # the package says report() by this name
 
 
 @pytest.mark.quick
@@ -18,7 +14,7 @@ def test_a_result_tells_who_waits_for_it_and_who_may_take_what_it_uncovers(hall,
     if behind:
         hall.submit(thread_key="t")
     job = claimed(box_1)
-    monkeypatch.setattr(module, "announce", lambda *events: told.extend(events))
+    monkeypatch.setattr("judging.queue.lock.announce", lambda *events: told.extend(events))
 
     report(job)
 

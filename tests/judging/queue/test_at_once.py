@@ -1,4 +1,4 @@
-"""Verbs in one statement, and threads in one transaction, met by others: what they wait for, and what is left when they wait too long."""
+"""Claims, reports and sweeps that meet other transactions: what they wait for, and what a timeout leaves behind."""
 
 import importlib
 from collections.abc import Callable

@@ -4,14 +4,12 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
 import pytest
-from django.db import connection, transaction
 
 from config.shared.database import Clock
 from judging import queue
 from judging.errors import RunnerNotApproved
 from judging.models import Delivery
 from judging.queue import Nothing
-from judging.queue.claim import CLAIM
 from judging.transactions import joint_transaction
 from runners.models import Runner
 from tests.support.locks import PATIENCE_SECONDS, in_own_session, until_waiting
@@ -27,8 +25,8 @@ def start():
 
 @contextmanager
 def claim_under_way(runner):
-    with transaction.atomic(), connection.cursor() as cursor:
-        cursor.execute(CLAIM, [runner, 600, False, "2 minutes"])
+    with joint_transaction():
+        queue.claim(runner)
         yield
 
 

@@ -3,14 +3,13 @@
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from django.db import connection, transaction
 
 from contests.pools.routing import assign, retag_activity, retag_round
 from judging import queue
 from judging.errors import RunnerNotApproved
 from judging.models import Installation, Job, Lane, Maintenance, Problem
 from judging.queue import Nothing
-from judging.queue.claim import CLAIM
+from judging.transactions import joint_transaction
 from runners.keys import new_id
 from tests.factories import ActivityFactory, ProblemFactory, ProblemVersionFactory, RoundFactory
 from tests.support.locks import until_waiting
@@ -113,9 +112,8 @@ def test_a_drain_does_not_close_over_a_claim_under_way(hall, box_1):
     """The claim began before the drain, so its holder must be able to report."""
     hall.submit()
     with ThreadPoolExecutor(1) as pool:
-        with transaction.atomic(), connection.cursor() as cursor:
-            cursor.execute(CLAIM, [box_1, 600, False, "2 minutes"])
-            assert cursor.fetchone()[0] == "held"
+        with joint_transaction():
+            claimed(box_1)
             assert in_threads(lambda: queue.switch_maintenance(Maintenance.DRAINING, reason="new switch"))
             closing = pool.submit(in_threads, queue.close_if_drained)
             until_waiting(1)

@@ -228,7 +228,7 @@ def test_the_ledger_says_why_the_lease_was_given_back_in_a_version_that_older_re
 
     *earlier, returned = records(stored(waited).thread_id)
     assert (returned.type, returned.v, returned.data["fallback"]) == ("requeued", 3, True)
-    assert {record.v for record in earlier} == {1, 2}
+    assert {record.v for record in earlier} == {2}
     assert "this lease does not count, because it was a fallback's." in " ".join(history_of(returned.thread))
 
 

@@ -266,8 +266,7 @@ def test_the_clock_never_runs_back_within_a_thread(hall, box_1, clock):
     assert finished >= began
 
 
-def test_the_clock_never_runs_back_where_a_verb_is_one_statement(hall, box_1, clock):
-    """A claim and a report read the clock themselves."""
+def test_the_clock_never_runs_back_in_a_claim_or_a_report(hall, box_1, clock):
     receipt = hall.submit()
     clock.forward(seconds=500)
     hall.rejudge(receipt.submission)

@@ -7,6 +7,7 @@ import pytest
 from django.db import connection
 
 from config import settings as configured
+from config.shared.database import prepared_cursor
 from judging import queue
 from judging.errors import LeaseStale, StorageBusy
 from judging.queue import Report
@@ -46,21 +47,21 @@ def test_the_hot_statements_are_prepared_once(hall, box_1, fresh):
     for _ in range(3):
         a_life(hall, box_1)
 
-    assert set(once) >= {"lock", "place", "write", "claim", "report"}
+    assert set(once) >= {"lock", "place", "write", "pick"}
     assert kept(fresh) == once
 
 
 def test_after_a_refusal_the_statements_are_parsed_again(hall, box_1, fresh):
     hall.submit()
     job = claimed(box_1)
-    assert "claim" in kept(fresh)
+    assert "pick" in kept(fresh)
 
     with pytest.raises(LeaseStale):
         queue.renew(job.row.id, token=uuid4(), runner=box_1, lease_seconds=900)
     assert kept(fresh) == []
 
     report(job)
-    assert kept(fresh) == ["report"]
+    assert {"lock", "write"} <= set(kept(fresh))
 
 
 def test_a_sweep_leaves_no_statement_for_each_number_of_leases(hall, box_1, fresh, clock):
@@ -103,29 +104,39 @@ def test_a_server_that_forgot_its_statements_costs_one_call_at_most(hall, box_1,
     hall.submit()
     fresh.pgconn.exec_(how)
 
-    # A claim is its own transaction and was tried again; what is part of a transaction is for the caller to try again.
-    job = claimed(box_1)
-    lease = {"token": job.row.token, "runner": box_1, "lease_seconds": 900}
-    queue.renew(job.row.id, **lease)
-    fresh.pgconn.exec_(how)
+    # Inside a transaction the statement cannot be repeated, so the caller tries again.
     with pytest.raises(StorageBusy):
-        queue.renew(job.row.id, **lease)
-    queue.renew(job.row.id, **lease)
+        queue.claim(box_1)
+    claimed(box_1)
     a_life(hall, box_1)
 
 
-def test_a_function_that_answers_another_type_by_now_fails_no_call(hall, box_1, fresh):
+def test_a_function_that_answers_another_type_by_now_costs_one_call_at_most(hall, box_1, fresh):
     a_life(hall, box_1)
-    definition = fresh.execute("SELECT pg_get_functiondef('judge_claim'::regproc)").fetchone()[0]
+    definition = fresh.execute("SELECT pg_get_functiondef('judge_job_documents'::regproc)").fetchone()[0]
     assert definition.count("package_sha256 character varying") == 1
-    signature = "judge_claim(uuid, integer, boolean, interval, integer, uuid[])"
+    changed = definition.replace("package_sha256 character varying", "package_sha256 text")
+    changed = changed.replace("coalesce(p.sha256, '')", "''::text")
+    signature, dsn = "judge_job_documents(uuid)", fresh.info.dsn
     try:
-        with psycopg.connect(fresh.info.dsn, autocommit=True) as other, other.transaction():
+        with psycopg.connect(dsn, autocommit=True) as other, other.transaction():
             other.execute(f"DROP FUNCTION {signature}")
-            other.execute(definition.replace("package_sha256 character varying", "package_sha256 text"))
+            other.execute(
+                definition.replace("package_sha256 character varying", "package_sha256 text").replace("coalesce(p.sha256, '')", "''::text")
+            )
 
+        with pytest.raises(StorageBusy):
+            queue.claim(box_1)
         a_life(hall, box_1)
     finally:
-        with psycopg.connect(fresh.info.dsn, autocommit=True) as other, other.transaction():
+        with psycopg.connect(dsn, autocommit=True) as other, other.transaction():
             other.execute(f"DROP FUNCTION {signature}")
             other.execute(definition)
+
+
+def test_outside_a_transaction_a_forgotten_statement_is_repeated_at_once(fresh):
+    for _ in range(2):
+        with prepared_cursor() as cursor:
+            cursor.execute("SELECT %s::integer", [1])
+            assert cursor.fetchone() == (1,)
+        fresh.pgconn.exec_(b"DEALLOCATE ALL")

@@ -1,25 +1,22 @@
 """Races with one right outcome, forced by a lock that the test holds, not by luck."""
 
-import importlib
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
 import pytest
-from django.db import connection, transaction
+from django.db import transaction
 
 from contests.pools.routing import assign, retag_activity, retag_round
 from judging import queue
 from judging.errors import KeyReused, LeaseStale, RateLimited, SubmissionLimit
 from judging.models import Job, Lane, LedgerRecord, Problem, Result, Submission, Thread
 from judging.queue import ClaimedJob, Nothing, Receipt, reap
-from judging.queue.claim import CLAIM
+from judging.transactions import joint_transaction
 from runners.keys import new_id
 from tests.factories import ActivityFactory, RoundFactory
 from tests.support.locks import until_waiting
 from tests.support.meeting import in_threads, one_after_the_other, thread_locked
 from tests.support.queue import ACCEPTED, OPERATOR, WRONG, claimed, release, renew, report, stored
-
-claim_verb = importlib.import_module("judging.queue.claim")  # the package says claim() by this name
 
 
 def test_two_claims_at_one_thread_give_it_to_one(hall):
@@ -57,10 +54,8 @@ def test_a_claim_under_way_hides_its_whole_thread_from_others(hall, box_1, box_2
     receipt = hall.submit(thread_key="t")
     for _ in range(siblings):
         hall.submit(thread_key="t")
-    with transaction.atomic():
-        with connection.cursor() as cursor:
-            cursor.execute(CLAIM, [box_1, 600, False, "2 minutes"])
-            assert cursor.fetchone()[0] == "held"
+    with joint_transaction():
+        claimed(box_1)
         (meanwhile,) = in_threads(lambda: queue.claim(box_2))
         transaction.set_rollback(not lasts)
 
@@ -184,18 +179,15 @@ def test_a_sweep_overtaken_between_its_look_and_its_lock_handles_nothing_twice(h
     assert stored(receipt.job).state == ("queued" if overtaken_by == "another sweep" else "running")
 
 
-def test_a_claim_whose_lapsed_lease_a_sweep_ended_first_takes_the_job_all_the_same(hall, box_1, box_2, clock, monkeypatch):
+def test_a_sweep_leaves_an_expired_lease_to_the_claim_that_is_ending_it(hall, box_1, box_2, clock):
     receipt = hall.submit()
     claimed(box_1)
     clock.forward(seconds=601)
-    tidy = claim_verb._tidy
+    with joint_transaction():
+        assert claimed(box_2).row.id == receipt.job
+        (swept,) = in_threads(reap.end_expired_leases)
 
-    def be_overtaken_then_tidy(runner, terms):
-        in_threads(queue.sweep)
-        tidy(runner, terms)
-
-    monkeypatch.setattr(claim_verb, "_tidy", be_overtaken_then_tidy)
-    assert claimed(box_2).row.id == receipt.job
+    assert swept.lapsed == 0
     assert LedgerRecord.objects.filter(type="expired").count() == 1
 
 

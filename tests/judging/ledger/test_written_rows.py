@@ -1,7 +1,7 @@
-"""The database's own functions write the same bytes for a move as the rules in Python."""
+"""The rows and records in the database are exactly what the rules in Python make of each move."""
 
 from datetime import UTC, datetime
-from uuid import UUID, uuid4
+from uuid import UUID
 
 import pytest
 from hypothesis import HealthCheck, given, settings
@@ -12,13 +12,12 @@ from judging.ledger.records import Record, row_digest
 from judging.ledger.replay.replay import sealed_otherwise
 from judging.models import Job, LedgerRecord, Thread
 from judging.queue import ClaimedJob, Report
-from judging.queue.report import _at_once
 from judging.rules.job import JobRow, Move, column_of
 from judging.rules.limits import Head, head_of
 from judging.rules.states import JobState, RecordType
 from judging.rules.transitions import apply
 from tests.support.ledger import equal, past_the_triggers
-from tests.support.queue import ACCEPTED, claimed, release, report, token_of
+from tests.support.queue import claimed, release, report, token_of
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -79,7 +78,6 @@ def row_of_job(job: UUID) -> JobRow:
 @settings(max_examples=40, derandomize=True, suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow])
 @given(QUEUED, st.tuples(st.integers(0, 9), st.integers(1, 9), st.integers(0, 9)))
 def test_whatever_a_job_holds_its_lease_and_its_report_are_written_by_the_rules(hall, box_1, columns, counts):
-    """Both say a row's form in one format, for the one state it can be in."""
     receipt, (handed, left, lost) = hall.submit(), counts
     columns |= {"deliveries": handed, "cap": handed + left, "fence": handed + lost}
     edits = ", ".join(f"{name} = %s" for name in columns)
@@ -179,14 +177,9 @@ def test_a_report_leaves_the_next_in_its_thread_claimable(hall, box_1):
     equal()
 
 
-def test_a_report_of_nobody_that_holds_the_job_is_not_taken_at_once(hall, box_1, box_2):
-    hall.submit()
-    job = claimed(box_1)
-    assert _at_once(job.row.id, ACCEPTED, token=job.row.token, runner=box_2) is None
-    assert _at_once(job.row.id, ACCEPTED, token=uuid4(), runner=box_1) is None
-    assert _at_once(uuid4(), ACCEPTED, token=job.row.token, runner=box_1) is None
-    assert [record.type for record in told(job.row.id)] == ["submitted", "leased"]
+def test_a_report_has_the_same_record_version_with_and_without_files(hall, box_1):
+    for files in ((), (("log", None),)):
+        hall.submit()
+        report(claimed(box_1), Report(verdict="Accepted", files=files))
 
-    assert _at_once(job.row.id, ACCEPTED, token=job.row.token, runner=box_1) is not None
-    assert _at_once(job.row.id, ACCEPTED, token=job.row.token, runner=box_1) is None
-    by_the_rules(told(job.row.id))
+    assert set(LedgerRecord.objects.filter(type__in=["leased", "reported"]).values_list("v", flat=True)) == {2}

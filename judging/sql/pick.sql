@@ -1,0 +1,182 @@
+-- Choose the job that a runner gets next, and lock its thread. This writes nothing: judging/queue/claim.py leases the job.
+--
+-- `answer` is one of:
+--   ready       `thread` is locked, and `job` is its next job
+--   expired     no job is waiting, but `thread` is locked and the lease of its running job has expired
+--   passed      a job is waiting, but another transaction has locked it, so the runner should ask again soon
+--   held back   the only waiting jobs are those that this runner leaves to others (held_back.sql)
+--   nothing     no job is waiting for this runner
+--   paused      the runner is paused or unwell (is_unwell.sql)
+--   shut        the site is in maintenance, or the runner is external and external judging is off
+--   unapproved  the runner is not approved, or does not exist
+--
+-- To add a condition on which jobs a runner may take, edit may_take.sql.
+--
+-- A runner that was seen within p_seen counts as connected. A runner that gives way (give_way.py) gets no job
+-- whose priority is lower than p_last_class, and none of the jobs in p_passed_over.
+--
+-- A connection keeps its query plans. A plan that was made while the tables were tiny would scan them whole after
+-- a burst, so sequential scans are off. That makes an unavoidable scan look costly enough for JIT, so JIT is off too.
+CREATE OR REPLACE FUNCTION judge_pick(
+    p_runner uuid,
+    p_seen interval DEFAULT '2 minutes',
+    p_last_class integer DEFAULT NULL,
+    p_passed_over uuid[] DEFAULT '{}')
+RETURNS TABLE (answer text, thread uuid, job uuid, config text, is_fallback boolean, fleet uuid)
+LANGUAGE plpgsql VOLATILE SET enable_seqscan = off SET jit = off AS $$
+DECLARE
+    -- This is the default of the limit `silent_after`.
+    silent constant interval := '45 seconds';
+    runner runners_runner;
+    has_failed boolean;
+    has_fallbacks boolean;
+    skipped_jobs uuid[] := p_passed_over;
+    held_back text[] := '{}';
+    candidate record;
+    picked record;
+    helped record;
+    met_lock boolean := false;
+BEGIN
+    -- Step 1. Lock the runner, and check that it may work.
+    --
+    -- The lock puts this claim before or after any revocation, pause or retag. It is exclusive, because PostgreSQL
+    -- lets shared locks overtake a waiting revocation. The row is read by a second statement, which sees everything
+    -- that was committed while the first one waited.
+    PERFORM FROM runners_runner u WHERE u.id = p_runner FOR NO KEY UPDATE;
+    SELECT u.* INTO runner FROM runners_runner u WHERE u.id = p_runner;
+    SELECT
+        CASE
+            WHEN runner.state IS DISTINCT FROM 'approved' THEN 'unapproved'
+            WHEN runner.paused_at IS NOT NULL THEN 'paused'
+            WHEN judge_is_unwell(runner.fault, runner.product, runner.version, runner.max_members) THEN 'paused'
+            WHEN EXISTS (SELECT FROM judging_installation i WHERE i.id = 1 AND i.level <> 'open') THEN 'shut'
+            WHEN runner.external
+                AND NOT EXISTS (SELECT FROM judging_installation i WHERE i.id = 1 AND i.external_judging) THEN 'shut'
+        END,
+        EXISTS (SELECT FROM judging_delivery d
+            WHERE d.runner_id = p_runner AND d.failure <> '' AND d.ended_at > now() - interval '10 minutes'),
+        EXISTS (SELECT FROM runners_pool p WHERE p.fallback_id IS NOT NULL)
+        INTO answer, has_failed, has_fallbacks;
+    IF answer IS NOT NULL THEN
+        RETURN NEXT;
+        RETURN;
+    END IF;
+
+    -- Step 2. If the runner has failed lately, list what it leaves to other runners: single jobs (skipped_jobs),
+    -- and whole versions of problems (held_back).
+    IF has_failed THEN
+        skipped_jobs := skipped_jobs || judge_others_first(p_runner, silent, p_seen);
+        held_back := judge_held_back(p_runner);
+        IF held_back <> '{}' AND has_fallbacks THEN
+            skipped_jobs := skipped_jobs || judge_left_to_fallback(held_back, silent, p_seen);
+        END IF;
+    END IF;
+
+    -- Step 3. Try the first 16 threads of the whole queue. This is a shortcut for step 4, and is almost always enough.
+    --
+    -- The lane is checked before the thread is locked, so a claim never locks the work of other runners.
+    -- OFFSET 0 stops the planner from joining all lanes.
+    SELECT t.id, t.head, t.head_priority, l.config INTO picked
+        FROM (
+            SELECT o.id, o.lane_id FROM judging_thread o
+            WHERE o.claimable
+            ORDER BY o.head_priority, o.head_place, o.head LIMIT 16) c,
+        LATERAL (
+            SELECT n.* FROM judging_lane n
+            WHERE n.id = c.lane_id AND judge_may_serve(runner, n) OFFSET 0) l,
+        LATERAL (
+            SELECT f.id, f.head, f.head_priority FROM judging_thread f
+            WHERE f.id = c.id AND f.lane_id = l.id AND f.claimable
+                AND f.head <> ALL (skipped_jobs)
+                AND judge_may_take(runner, l, f.head_needs)
+            FOR NO KEY UPDATE SKIP LOCKED) t
+        WHERE held_back = '{}' LIMIT 1;
+
+    -- Step 4. Otherwise, search each active lane that the runner serves.
+    --
+    -- Jobs with equal needs (needs.sql) fit the same runners. So the recursive query reads only the first thread
+    -- for each value of the needs, and a long queue of jobs that this runner cannot take costs nothing.
+    IF picked.id IS NULL THEN
+        FOR candidate IN
+            SELECT l.id AS lane_id, l.config, h.head_needs AS needs FROM judging_lane l, LATERAL (
+                WITH RECURSIVE firsts AS (
+                    (SELECT o.head_needs, o.head_priority, o.head_place, o.head FROM judging_thread o
+                        WHERE o.lane_id = l.id AND o.claimable AND o.head <> ALL (skipped_jobs)
+                        ORDER BY o.head_needs, o.head_priority, o.head_place, o.head LIMIT 1)
+                    UNION ALL
+                    SELECT following.* FROM firsts, LATERAL (
+                        SELECT o.head_needs, o.head_priority, o.head_place, o.head FROM judging_thread o
+                        WHERE o.lane_id = l.id AND o.claimable AND o.head <> ALL (skipped_jobs)
+                            AND o.head_needs > firsts.head_needs
+                        ORDER BY o.head_needs, o.head_priority, o.head_place, o.head LIMIT 1) following)
+                SELECT * FROM firsts) h
+            WHERE l.active AND judge_may_serve(runner, l) AND judge_may_take(runner, l, h.head_needs)
+            ORDER BY h.head_priority, h.head_place, h.head
+        LOOP
+            -- The needs begin with the id of the problem's version.
+            CONTINUE WHEN left(candidate.needs, 36) = ANY (held_back)
+                AND judge_has_stand_in(p_runner, candidate.lane_id, candidate.needs, p_seen);
+            SELECT t.id, t.head, t.head_priority, l.config INTO picked
+                FROM judging_thread t JOIN judging_lane l ON l.id = t.lane_id
+                WHERE t.lane_id = candidate.lane_id AND t.claimable AND t.head <> ALL (skipped_jobs)
+                    -- With = in place of BETWEEN, the planner may choose an index that ignores the needs.
+                    AND t.head_needs BETWEEN candidate.needs AND candidate.needs
+                    -- If the configuration has just changed, the runner may no longer fit it.
+                    AND l.config = candidate.config
+                ORDER BY t.head_needs, t.head_priority, t.head_place, t.head LIMIT 1
+                FOR NO KEY UPDATE OF t SKIP LOCKED;
+            EXIT WHEN picked.id IS NOT NULL;
+            met_lock := true;
+        END LOOP;
+    END IF;
+
+    -- Step 5. If the runner is the fallback of another pool, prefer a job of that pool that has a higher priority.
+    --
+    -- A lower number is a higher priority: 0 is urgent, and a fallback takes nothing after 2, which is practice.
+    -- Four candidates of each kind allow for other claims that lock some of them.
+    is_fallback := false;
+    IF has_fallbacks AND picked.head_priority IS DISTINCT FROM 0 THEN
+        FOR candidate IN
+            SELECT * FROM judge_fallback_jobs(p_runner, 4, least(picked.head_priority - 1, 2), skipped_jobs) o
+            ORDER BY o.priority, o.place, o.job
+        LOOP
+            CONTINUE WHEN left(candidate.needs, 36) = ANY (held_back)
+                AND judge_has_stand_in(p_runner, candidate.lane_id, candidate.needs, p_seen);
+            -- `n` counts the thread's ledger records. If it is unchanged, so is the job.
+            SELECT t.id, t.head, t.head_priority, l.config INTO helped
+                FROM judging_thread t JOIN judging_lane l ON l.id = t.lane_id
+                WHERE t.id = candidate.thread AND t.n = candidate.n AND l.config = candidate.config
+                FOR NO KEY UPDATE OF t SKIP LOCKED;
+            IF FOUND THEN
+                picked := helped;
+                is_fallback := true;
+                fleet := runner.fleet_id;
+                EXIT;
+            END IF;
+            met_lock := true;
+        END LOOP;
+    END IF;
+
+    -- Step 6. Answer with the job. Without one, look for an expired lease, which the caller then ends.
+    --
+    -- Expired leases come last, so that claims stay fast when many expire at once. The reaper ends them within seconds.
+    IF picked.id IS NULL THEN
+        SELECT j.thread_id INTO thread FROM judging_job j JOIN judging_thread t ON t.id = j.thread_id
+            WHERE judge_lease_expired(j.state, j.outcome, j.lease_until, j.claimed_at, j.granted)
+            ORDER BY j.lease_until LIMIT 1 FOR NO KEY UPDATE OF t SKIP LOCKED;
+        answer := CASE
+            WHEN thread IS NOT NULL THEN 'expired'
+            WHEN met_lock THEN 'passed'
+            WHEN held_back <> '{}' THEN 'held back'
+            ELSE 'nothing' END;
+    ELSIF picked.head_priority > p_last_class THEN
+        answer := 'nothing';
+    ELSE
+        answer := 'ready';
+        thread := picked.id;
+        job := picked.head;
+        config := picked.config;
+    END IF;
+    RETURN NEXT;
+END
+$$;
