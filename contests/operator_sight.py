@@ -14,7 +14,7 @@ from django.db.models import Exists, OuterRef, Q
 
 from config.shared.limit import Limit, is_for_single_contests
 from contests.models import Assignment
-from judging.models import Delivery, Job, Rejudging, RejudgingItem, Verification
+from judging.models import Job, LeaseToken, Rejudging, RejudgingItem, Verification
 
 T = TypeVar("T")
 OF_SEVERAL = "Several contests"
@@ -60,7 +60,7 @@ class OperatorSight:
             if result := getattr(job, "result", None):
                 result.runner = None
 
-    def redact_deliveries(self, deliveries: Iterable[Delivery]) -> None:
+    def redact_deliveries(self, deliveries: Iterable[LeaseToken]) -> None:
         """Take the runners from these leases."""
         if self.sees_the_site:
             return

@@ -25,7 +25,7 @@ from contests.models import Activity, Assignment, ContestSubmission, Operator, P
 from contests.models.submissions import ContestSubmissionQuerySet
 from contests.standings.timetable import Phase, Timetable
 from judging.errors import NotFound
-from judging.models import Delivery, Job, Result
+from judging.models import Job, LeaseToken, Result
 from judging.models.counting import on_hold
 from judging.rules.states import OPEN, JobState
 
@@ -160,7 +160,7 @@ def submissions_in(activity: Activity) -> ContestSubmissionQuerySet:
 
     A team's own come from `contests.secrecy`.
     """
-    held = Delivery.objects.select_related("runner").order_by("fence")
+    held = LeaseToken.objects.select_related("runner").order_by("fence")
     jobs = attempts().prefetch_related(Prefetch("delivery_set", queryset=held))
     found = listed(activity.submissions.all()).select_related("team__disqualification", "assignment")
     return found.prefetch_related(Prefetch("submission__jobs", queryset=jobs), "submission__files__file")

@@ -8,7 +8,7 @@ from config.shared.registry import COMPANIONS, EXPLANATIONS
 from judging.admin.dashboard import health_mark
 from judging.alerts.watch import EVERY, Watcher, check_storage, show_life
 from judging.files.presence import refusal_if_away
-from judging.models import Delivery, Installation, Job, Lane, LedgerRecord
+from judging.models import Installation, Job, Lane, LeaseToken, LedgerRecord
 
 EXPLANATIONS.add(refusal_if_away)
 COMPANIONS.add(Loop("storage", EVERY.seconds, check_storage, begins_at_once=True))
@@ -20,7 +20,7 @@ if not settings.FOR_RUNNERS:
 
 MENU.add(MenuEntry(Group.JUDGING, 30, "Jobs", "gavel", Job))
 MENU.add(MenuEntry(Group.JUDGING, 35, "Health", "monitoring", Job, route="health", mark=health_mark))
-MENU.add(MenuEntry(Group.JUDGING, 40, "Leases", "timer", Delivery))
+MENU.add(MenuEntry(Group.JUDGING, 40, "Leases", "timer", LeaseToken))
 MENU.add(MenuEntry(Group.JUDGING, 50, "Reaper", "cleaning_services", Installation, route="reaper"))
 MENU.add(MenuEntry(Group.ADVANCED, 10, "Queues", "alt_route", Lane))
 MENU.add(MenuEntry(Group.ADVANCED, 30, "Audit log", "receipt_long", LedgerRecord))

@@ -19,7 +19,7 @@ from django.core.exceptions import BadRequest
 from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.template.response import TemplateResponse
-from django.urls import reverse
+from django.urls import URLResolver, include, path, reverse
 from unfold.sites import UnfoldAdminSite
 
 from config.shared.contests import contests
@@ -31,6 +31,8 @@ CONTENT_SECURITY = "default-src 'self'; object-src 'none'; base-uri 'none'; form
 ADMIN_CONTENT_SECURITY = f"{CONTENT_SECURITY}; script-src 'self' 'unsafe-eval'; style-src 'self' 'unsafe-inline'"
 
 MOST_FOUND = 100
+KEPT_ADDRESSES = {"judging/leasetoken/": "judging/delivery/"}
+"""Django names a model's pages after its class. These keep the address that people have bookmarked."""
 
 
 class OperatorsSite(UnfoldAdminSite):
@@ -42,6 +44,16 @@ class OperatorsSite(UnfoldAdminSite):
         super().__init__(name)
         # Deletes whole selections without asking for a reason.
         self.disable_action("delete_selected")
+
+    def get_urls(self) -> list[Any]:
+        urls: list[Any] = []
+        for url in super().get_urls():
+            address = KEPT_ADDRESSES.get(str(url.pattern))
+            if address and isinstance(url, URLResolver):
+                urls.append(path(address, include(url.url_patterns)))
+            else:
+                urls.append(url)
+        return urls
 
     def has_permission(self, request: HttpRequest) -> bool:
         """Staff, and with a second factor shown in this session where OPERATOR_2FA is on."""
@@ -128,9 +140,9 @@ def _page_before(request: HttpRequest) -> str:
     """Return the path of the page that sent a form. The form's own address may take only a POST."""
     index = reverse("admin:index")
     with suppress(ValueError):
-        path = urlsplit(request.headers.get("Referer", "")).path
-        if path.startswith(index):
-            return path
+        referer = urlsplit(request.headers.get("Referer", "")).path
+        if referer.startswith(index):
+            return referer
     return index
 
 

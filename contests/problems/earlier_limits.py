@@ -19,7 +19,7 @@ from contests.problems.time_factors import factors_in_effect
 from contests.standings.points import SCALED
 from judging.errors import StorageUnavailable
 from judging.json_documents import read_object
-from judging.models import Delivery, LedgerRecord, ProblemVersion, facts_of
+from judging.models import LeaseToken, LedgerRecord, ProblemVersion, facts_of
 from judging.rules.states import RecordType
 from runners.agent.packages.fact_records import Limits
 from runners.agent.rules.language_table import languages
@@ -37,7 +37,7 @@ WITHOUT_EFFECT = frozenset({"languages", "allTests", SCALED})
 CHANGES = LedgerRecord.objects.filter(type=RecordType.CHANGED, data__table="configuration")
 """Their thread is the lane."""
 
-_LEASE = Delivery.objects.filter(token=OuterRef("result__token")).order_by()
+_LEASE = LeaseToken.objects.filter(token=OuterRef("result__token")).order_by()
 CLAIMED_AT = Coalesce(Subquery(_LEASE.values("claimed_at")), "result__created_at")
 """When the runner of a row's `result` was told the limits. Old leases are pruned."""
 

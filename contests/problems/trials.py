@@ -19,7 +19,7 @@ from contests.tasks import Queue, task
 from judging import queue, verification
 from judging.errors import Refusal
 from judging.json_documents import read_object
-from judging.models import Delivery, ProblemVersion, PromiseState, Verification, VerificationState, present_version
+from judging.models import LeaseToken, ProblemVersion, PromiseState, Verification, VerificationState, present_version
 from judging.models.facts import lacks_tests
 from judging.verification.expected import may_lose_points, must_pass, timed_tests
 from judging.verification.progress import Row, repeated_failures, slowest_ms
@@ -200,7 +200,7 @@ def earlier(task: Assignment, batches: Iterable[Verification]) -> Verification |
 def lately_active() -> QuerySet[Verification]:
     """Return the trials and measurements that have just ended, or that go on and have just heard from a runner."""
     since = Now() - FRESH_FOR
-    has_heard = Exists(Delivery.objects.filter(job__lane=OuterRef("lane"), ended_at__gt=since))
+    has_heard = Exists(LeaseToken.objects.filter(job__lane=OuterRef("lane"), ended_at__gt=since))
     has_ended = Q(state=VerificationState.DONE, settled_at__gt=since)
     return Verification.objects.filter(has_ended | Q(has_heard, state=VerificationState.WORKING))
 

@@ -12,12 +12,12 @@ from contests.models import ContestSubmission
 from contests.secrecy import Secrecy, Sight
 from contests.submissions.details import Test, read_details
 from judging.errors import StorageUnavailable
-from judging.models import Attachment, Delivery, Job, RejudgingItem, Result, StoredFile
+from judging.models import Attachment, Job, LeaseToken, RejudgingItem, Result, StoredFile
 from judging.models.counting import on_hold
 from judging.queue.tests_done import stored_runs
 from judging.rules.states import JobState
 
-_DELIVERY = Delivery.objects.filter(token=OuterRef("token")).order_by()
+_DELIVERY = LeaseToken.objects.filter(token=OuterRef("token")).order_by()
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,7 +12,7 @@ from config.shared.admin.filters import SeenSelectFilter
 from config.shared.admin.search import FEW
 from judging.admin.actors import is_uuid, with_members
 from judging.capacity.backlogs import BEARABLE, LONG_WAIT
-from judging.models import Delivery
+from judging.models import LeaseToken
 from judging.text import roughly
 
 
@@ -32,7 +32,7 @@ class JudgedBy(SeenSelectFilter):
             return queryset
         if not is_uuid(runner):
             return queryset.none()
-        deliveries = Delivery.objects.filter(runner__in=with_members(UUID(runner)))
+        deliveries = LeaseToken.objects.filter(runner__in=with_members(UUID(runner)))
         lately = list(deliveries.order_by("-claimed_at").values_list(self.path, "claimed_at")[: FEW + 1])
         if len(lately) <= FEW:
             return queryset.filter(id__in={id_ for id_, _ in lately})

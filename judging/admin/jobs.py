@@ -34,7 +34,7 @@ from judging.capacity.survey import Survey
 from judging.capacity.why_waiting import URGENT
 from judging.markup import pieces
 from judging.markup.json_preview import document
-from judging.models import Delivery, Job
+from judging.models import Job, LeaseToken
 from judging.models.submissions import is_private
 from judging.rules.states import Cause, JobState
 from judging.rules.wording import reworded
@@ -96,7 +96,7 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
         if is_list and not self.lists_private_work(request):
             # It would fill the list.
             found = found.exclude(is_private("lane"))
-        last_lease = Delivery.objects.filter(job=OuterRef("id")).order_by("-fence")
+        last_lease = LeaseToken.objects.filter(job=OuterRef("id")).order_by("-fence")
         found = found.select_related("submission").annotate(now=Clock(), last_claimed_at=Subquery(last_lease.values("claimed_at")[:1]))
         return found.annotate(waited_until=Coalesce(judged_at(), Case(When(finished_at=None, then="now"))))
 
@@ -110,7 +110,7 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
         if runners := list(Runner.objects.filter(is_named(term)).only("max_members")):
             fleets = [runner for runner in runners if runner.is_fleet]
             fleets_members = [member for fleet in fleets for member in with_members(fleet.id)]
-            leases = Delivery.objects.filter(runner__in=[runner.id for runner in runners] + fleets_members)
+            leases = LeaseToken.objects.filter(runner__in=[runner.id for runner in runners] + fleets_members)
             conditions.append(Q(id__in=leases.values("job")))
         for condition in filter(None, conditions):
             found |= queryset.filter(condition)
@@ -149,7 +149,7 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
         reads_output = request.user.has_perms(READ_REPORT)
         lease, stall = None, None
         if obj.state == JobState.RUNNING:
-            lease = Delivery.objects.filter(token=obj.token).first()
+            lease = LeaseToken.objects.filter(token=obj.token).first()
             stall = next((one for one in stalls(Survey(obj.now)) if one.lease == lease), None)
         return {
             "lease": lease,

@@ -15,7 +15,7 @@ from config.shared.admin.search import SearchByIdMixin
 from config.shared.database import Clock
 from judging.admin.actors import actors
 from judging.markup import pieces
-from judging.models import Delivery, Job, LedgerRecord, Submission
+from judging.models import Job, LeaseToken, LedgerRecord, Submission
 from judging.models.submissions import is_private
 from judging.rules.states import OF_ROWS, OF_SUBMISSIONS
 
@@ -32,7 +32,7 @@ class OutcomeFilter(admin.SimpleListFilter):
     def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
         return [(STILL_HELD, "still held"), *((word, word) for word in (*ENDINGS, LOST))]
 
-    def queryset(self, request: HttpRequest, queryset: QuerySet[Delivery]) -> QuerySet[Delivery]:
+    def queryset(self, request: HttpRequest, queryset: QuerySet[LeaseToken]) -> QuerySet[LeaseToken]:
         if self.value() == STILL_HELD:
             return queryset.filter(ended_at__isnull=True)
         if self.value() == LOST:
@@ -40,8 +40,8 @@ class OutcomeFilter(admin.SimpleListFilter):
         return queryset.filter(ending=self.value()) if self.value() else queryset
 
 
-@admin.register(Delivery)
-class DeliveryAdmin(SearchByIdMixin, ReadOnlyAdmin):
+@admin.register(LeaseToken)
+class LeaseTokenAdmin(SearchByIdMixin, ReadOnlyAdmin):
     """Every time that a job was given to a runner."""
 
     change_form_template = "operators/queue/delivery.html"
@@ -58,7 +58,7 @@ class DeliveryAdmin(SearchByIdMixin, ReadOnlyAdmin):
     list_before_template = "operators/queue/leases_intro.html"
     when_empty = "A lease begins when a runner claims a job. Approve a runner, then submit something."
 
-    def get_queryset(self, request: HttpRequest) -> QuerySet[Delivery]:
+    def get_queryset(self, request: HttpRequest) -> QuerySet[LeaseToken]:
         return super().get_queryset(request).select_related("job__lane__problem", "job__submission", "runner").annotate(now=Clock())
 
     number = column("Lease", "queue/lease_cell")

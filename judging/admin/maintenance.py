@@ -14,7 +14,6 @@ from config.shared.admin.decorators import dialog_action
 from config.shared.admin.forms import NoteForm, ReasonForm
 from config.shared.admin.html import spoken
 from config.shared.admin.options import ReadOnlyAdmin
-from config.shared.database import Clock
 from config.shared.registry import Every
 from judging import queue
 from judging.alerts import receivers
@@ -23,7 +22,6 @@ from judging.capacity import queries
 from judging.errors import Refusal
 from judging.models import Installation, Job, Maintenance
 from judging.queue.periodic import run_periodic, swept_by
-from judging.rules.states import JobState
 from judging.text import listed, many
 
 MAINTAIN = "judging.maintain_installation"
@@ -59,8 +57,8 @@ class RunReaperForm(NoteForm):
     """Say how many leases wait for the reaper."""
 
     def get_summary(self) -> Iterable[object]:
-        over = Job.objects.filter(state=JobState.RUNNING, lease_until__lte=Clock()).count()
-        yield f"{many(over, 'expired lease')} to end now."
+        expired = Job.objects.with_expired_lease().count()
+        yield f"{many(expired, 'expired lease')} to end now."
 
 
 def _is(*levels: Maintenance) -> Any:

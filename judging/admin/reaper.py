@@ -13,11 +13,10 @@ from django.template.response import TemplateResponse
 from config.shared.database import database_now, is_recent
 from config.shared.registry import Every
 from judging.alerts.kinds import SWEEP_LATE
-from judging.models import Delivery, Installation, Job
+from judging.models import Installation, Job, LeaseToken
 from judging.queue.periodic import steps_of
 from judging.queue.step_runs import failing_steps, stored_steps
 from judging.rules.failures import LEASE_RAN_OUT
-from judging.rules.states import JobState
 
 MOST_EXPIRED = 10
 SCHEDULES = {"reap": "* * * * *", "audit --since-mark": "*/5 * * * *", "prune": "30 4 * * *"}
@@ -37,8 +36,8 @@ def page(request: HttpRequest) -> HttpResponse:
     installation = Installation.read()
     now = database_now()
     last_run = installation.last_sweep_at
-    expired = Delivery.objects.filter(failure=LEASE_RAN_OUT).select_related("job__lane__problem", "job__submission", "runner")
-    overdue = Job.objects.filter(state=JobState.RUNNING, lease_until__lte=now, outcome=None)
+    expired = LeaseToken.objects.filter(failure=LEASE_RAN_OUT).select_related("job__lane__problem", "job__submission", "runner")
+    overdue = Job.objects.with_expired_lease()
     context = {
         **admin.site.each_context(request),
         "title": "Reaper",

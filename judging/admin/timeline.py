@@ -11,7 +11,7 @@ from django.db.models import Exists, OuterRef, Prefetch
 from config.shared.admin.html import span
 from judging.admin.actors import Actor, actors
 from judging.ledger.history import Line, Told, tell
-from judging.models import Attachment, Delivery, Job, LedgerRecord
+from judging.models import Attachment, Job, LeaseToken, LedgerRecord
 from judging.rules.diagnosis import Failure, diagnose
 from judging.rules.states import RecordType
 
@@ -40,7 +40,7 @@ class Entry:
 class Held:
     """One delivery: how long it was held in words, and the line that ended it, None while it goes on."""
 
-    delivery: Delivery
+    delivery: LeaseToken
     length: str
     ended_by: Line | None
 
@@ -107,7 +107,7 @@ def _deliveries(job: Job) -> list[Any]:
     """Each with whether its runner judged other jobs within an hour of it."""
     attachments = Prefetch("attachments", Attachment.objects.select_related("file"))
     nearby = (OuterRef("claimed_at") - NEARBY, OuterRef("claimed_at") + NEARBY)
-    verdicts = Delivery.objects.filter(runner=OuterRef("runner"), claimed_at__range=nearby, ending=RecordType.REPORTED, failure="")
+    verdicts = LeaseToken.objects.filter(runner=OuterRef("runner"), claimed_at__range=nearby, ending=RecordType.REPORTED, failure="")
     found = job.delivery_set.select_related("runner").prefetch_related(attachments).order_by("fence")
     return list(found.annotate(judges_others=Exists(verdicts.exclude(job=job.id))))
 

@@ -13,7 +13,7 @@ from judging.api.permissions import READ_REPORT
 from judging.api.serializers import AnswerSerializer
 from judging.api.strict import ConfirmMember
 from judging.files.failure_texts import whole_reason
-from judging.models import Delivery, Job, Maintenance
+from judging.models import Job, LeaseToken, Maintenance
 
 
 class Document(AnswerSerializer):
@@ -93,7 +93,7 @@ class DeliveryDocument(Document):
     endedAt = Instant(source="ended_at")
     ending = serializers.SerializerMethodField()
 
-    def get_ending(self, delivery: Delivery) -> str | None:
+    def get_ending(self, delivery: LeaseToken) -> str | None:
         """How it ended, in the ledger's word."""
         return delivery.ending or None
 

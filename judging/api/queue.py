@@ -25,7 +25,7 @@ from judging.api.strict import ActSerializer, FinalActSerializer, Paged
 from judging.capacity import waits
 from judging.errors import NotAllowed, StorageUnavailable
 from judging.files import run_outputs
-from judging.models import Delivery, Job
+from judging.models import Job, LeaseToken
 from judging.models.counting import on_hold
 from judging.models.submissions import is_private
 from judging.rules.states import JobState
@@ -94,7 +94,7 @@ class QueuedJobViewSet(Paged, ListModelMixin, PeopleViewSet):
         jobs = Job.objects.exclude(is_private("lane"))
         if limit:
             jobs = jobs.filter(thread__organization=limit.organization)
-        leases = Prefetch("delivery_set", Delivery.objects.select_related("runner").order_by("fence"))
+        leases = Prefetch("delivery_set", LeaseToken.objects.select_related("runner").order_by("fence"))
         jobs = jobs.select_related("lane__problem", "thread", "result")
         return jobs.annotate(aside=on_hold()).prefetch_related(leases)
 

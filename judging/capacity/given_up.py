@@ -12,7 +12,7 @@ from django.db.models import Count, Exists, F, Max, Min, OuterRef, Q, QuerySet
 from config.shared.hooks import StartupHook
 from judging.capacity.coverage import WITH_LANGUAGES
 from judging.capacity.queries import GIVEN_UP_WITHIN
-from judging.models import Delivery, Job
+from judging.models import Job, LeaseToken
 from judging.models.submissions import PRIVATE_WORK
 from judging.rules.failures import GIVEN_UP_FOR_LOST_FILE
 from judging.rules.states import JobState
@@ -61,7 +61,7 @@ def given_up(condition: Q) -> tuple[GivenUp, ...]:
     of_teams = [job for job, *facts in rows if _has_wrong_language(*facts)]
 
     by_problem = failed.exclude(id__in=of_teams).order_by("lane__problem__slug").values_list("lane__problem__slug")
-    last_lease = Delivery.objects.filter(job=OuterRef("id"), fence=OuterRef("fence"))
+    last_lease = LeaseToken.objects.filter(job=OuterRef("id"), fence=OuterRef("fence"))
     counted = by_problem.annotate(
         jobs=Count("*"),
         first_at=Min("finished_at"),

@@ -5,7 +5,7 @@ from typing import Any
 from django.db.models import Case, F, OuterRef, QuerySet, Subquery, When
 
 from judging.json_documents import read_object
-from judging.models import Delivery, Job, Result
+from judging.models import Job, LeaseToken, Result
 from judging.rules.states import JobState
 
 
@@ -20,7 +20,7 @@ def judged_at() -> Case:
 
 def with_lease(results: QuerySet[Result]) -> QuerySet[Any]:
     """Add the length of the `lease` that brought each. Leave out those of pruned jobs."""
-    lease = Delivery.objects.filter(token=OuterRef("token")).order_by()
+    lease = LeaseToken.objects.filter(token=OuterRef("token")).order_by()
     length = Subquery(lease.values(length=F("ended_at") - F("claimed_at")))
     return results.annotate(lease=length).filter(lease__isnull=False)
 

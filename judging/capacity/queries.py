@@ -15,7 +15,7 @@ from django.db.models.functions import Coalesce
 
 from config.shared.database import Clock, database_now, recent
 from judging.capacity.why_waiting import Need, Squad
-from judging.models import Delivery, Job, Lane
+from judging.models import Job, Lane, LeaseToken
 from judging.models.submissions import PRIVATE_WORK
 from judging.rules.states import JobState
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
@@ -229,7 +229,7 @@ def given_up(runner: UUID | None = None) -> QuerySet[Job]:
     """Return the jobs that failed lately, and whose submissions have had no attempt since."""
     failed = Job.objects.filter(state=JobState.FAILED, finished_at__gt=database_now() - GIVEN_UP_WITHIN)
     if runner:
-        leases = Delivery.objects.filter(job=OuterRef("id"), runner=runner)
+        leases = LeaseToken.objects.filter(job=OuterRef("id"), runner=runner)
         failed = failed.filter(Exists(leases.exclude(failure="")))
     last = failed.filter(attempt=F("submission__attempts"), submission__deleted_at=None)
     return last.exclude(lane__problem_type__in=[*PRIVATE_WORK, GENERATING_TYPE]).order_by("finished_at")
@@ -248,12 +248,12 @@ def running() -> list[Job]:
     return list(held.annotate(now=Clock()).order_by("lease_until")[:RUNNING_CAP])
 
 
-def quiet_leases(now: datetime) -> list[Delivery]:
+def quiet_leases(now: datetime) -> list[LeaseToken]:
     """Return the oldest leases that are kept, but have finished no test for a long time, since their `moved_at`."""
     since = now - QUIET
-    held = Delivery.objects.filter(ended_at=None, job__lease_until__gt=now, job__lane__external=False, runner__state=RunnerState.APPROVED)
+    held = LeaseToken.objects.filter(ended_at=None, job__lease_until__gt=now, job__lane__external=False, runner__state=RunnerState.APPROVED)
     # Only the lease that `give_way` has noted excuses a job: the runner's other workers say nothing about it.
-    passing = Delivery.objects.filter(
+    passing = LeaseToken.objects.filter(
         Q(ended_at=None) | Q(ended_at__gt=since),
         ~Q(token=OuterRef("token")),
         runner=OuterRef("runner"),

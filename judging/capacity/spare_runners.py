@@ -21,7 +21,7 @@ from judging.capacity.runner_states import ABSENT, by_name, present, working
 from judging.capacity.survey import Survey
 from judging.capacity.waits import Work
 from judging.capacity.why_waiting import ABOUT_RUNNERS, language_title
-from judging.models import Delivery, Result
+from judging.models import LeaseToken, Result
 from judging.queue.blame import blamed_runners, recent_leases
 from judging.queue.pause_failing import held_back_runners
 from judging.rules.states import OPEN
@@ -161,7 +161,7 @@ def _has_language(runner: Any, name: str) -> bool:
 def _failing_at_waiting_jobs() -> list[UUID]:
     """Return the runners that have failed at a job that still waits, and have given no verdict since."""
     later_verdict = Result.objects.filter(runner=OuterRef("runner"), created_at__gt=OuterRef("ended_at")).exclude(verdict="")
-    failed = Delivery.objects.filter(~Q(failure=""), ~Exists(later_verdict), job__state__in=OPEN)
+    failed = LeaseToken.objects.filter(~Q(failure=""), ~Exists(later_verdict), job__state__in=OPEN)
     return list(failed.order_by().values_list("runner", flat=True).distinct())
 
 

@@ -11,7 +11,7 @@ from config.shared.database import database_now
 from judging.capacity import queries, waits
 from judging.capacity.backlogs import Backlog, backlogs
 from judging.capacity.coverage import PATIENT_LANES, Covers, ExpectedWork, Sample, covers_of, expected_work, samples_of
-from judging.models import Delivery, Incident, Installation, Job
+from judging.models import Incident, Installation, Job, LeaseToken
 from judging.queue.fallbacks import fallback_names
 
 T = TypeVar("T")
@@ -81,7 +81,7 @@ class Survey:
         return queries.running()
 
     @cached_property
-    def quiet_leases(self) -> Sequence[Delivery]:
+    def quiet_leases(self) -> Sequence[LeaseToken]:
         has_old = any(job.claimed_at and job.claimed_at < self.now - queries.QUIET for job in self.running)
         if not has_old and len(self.running) < queries.RUNNING_CAP:
             return []

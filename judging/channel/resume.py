@@ -7,7 +7,7 @@ from uuid import UUID
 from django.db.models import Q
 
 from judging import queue
-from judging.models import Delivery, Job, LedgerRecord
+from judging.models import Job, LeaseToken, LedgerRecord
 from judging.notify import Concerns, announce
 from judging.queue import Answer
 from judging.queue.channel_run import answer_of
@@ -53,11 +53,11 @@ def resume(who: Caller, *, line: UUID, begins: bool) -> Run | Answer | None:
 
 def _what_became(who: Caller) -> Answer | None:
     """Return a cancel message when the last run of this runner on the channel was taken from it."""
-    last = Delivery.objects.filter(runner=who.runner).order_by("-claimed_at").first()
+    last = LeaseToken.objects.filter(runner=who.runner).order_by("-claimed_at").first()
     if last is None:
         return None
     # That may be a job to which the run gave way, over REST.
-    recent = Delivery.objects.filter(runner=who.runner, claimed_at__gte=last.claimed_at - LONGEST_PAUSED_RUN)
+    recent = LeaseToken.objects.filter(runner=who.runner, claimed_at__gte=last.claimed_at - LONGEST_PAUSED_RUN)
     held_then = recent.filter(Q(ended_at=None) | Q(ended_at__gte=last.claimed_at))
     run = next(filter(_was_on_channel, held_then.order_by("-claimed_at")), None)
     if run is None:
@@ -67,6 +67,6 @@ def _what_became(who: Caller) -> Answer | None:
     return Answer.CANCEL if answer_of(row, token=run.token) is Answer.CANCEL else None
 
 
-def _was_on_channel(delivery: Delivery) -> bool:
+def _was_on_channel(delivery: LeaseToken) -> bool:
     leased = LedgerRecord.objects.filter(job=delivery.job_id, type=RecordType.LEASED, data__token=str(delivery.token))
     return leased.filter(data__channel=True).exists()

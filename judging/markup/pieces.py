@@ -5,7 +5,7 @@ from django.utils.safestring import SafeString
 
 from config.shared.admin.html import NOTHING, badge, link, short
 from judging.files.source_text import Piece
-from judging.models import Delivery, Job
+from judging.models import Job, LeaseToken
 from judging.rules.states import JobState, RecordType
 from runners.models import RunnerState
 
@@ -43,7 +43,7 @@ def job_link(job: Job) -> SafeString:
     return link(job, job_name(job))
 
 
-def runner_link(held: Job | Delivery) -> SafeString:
+def runner_link(held: Job | LeaseToken) -> SafeString:
     """Return the runner of a job or a lease. Of a forgotten runner only the id is left."""
     if held.runner and held.runner.fleet:
         # A member is called after its host, on which another runner can be too.
@@ -53,7 +53,7 @@ def runner_link(held: Job | Delivery) -> SafeString:
     return short(held.runner_id) if held.runner_id else NOTHING
 
 
-def lease_outcome(lease: Delivery) -> SafeString:
+def lease_outcome(lease: LeaseToken) -> SafeString:
     """Return how a lease ended, or that it is still held."""
     if not lease.ending:
         return badge("held", "busy")

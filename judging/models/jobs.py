@@ -17,6 +17,14 @@ STATES = [(state.value, state.value) for state in JobState]
 _OPEN = Q(state__in=sorted(OPEN))
 
 
+class JobQuerySet(models.QuerySet["Job"]):
+    def with_expired_lease(self) -> "JobQuerySet":
+        """Return the jobs whose lease has expired, and that the reaper has yet to take back."""
+        columns = ("state", "outcome", "lease_until", "claimed_at", "granted")
+        is_expired = models.Func(*columns, function="judge_lease_expired", output_field=models.BooleanField())
+        return self.filter(is_expired)
+
+
 class Job(models.Model):
     """One attempt at judging a submission. Written by `judging.ledger.append` alone, with its record.
 
@@ -165,6 +173,8 @@ class Job(models.Model):
         help_text="The last lease of a job that failed because contact was lost. Its output may still come.",
     )
 
+    objects = JobQuerySet.as_manager()
+
     class Meta:
         verbose_name = "job"
         ordering = ["-created_at", "-id"]
@@ -221,8 +231,8 @@ class Job(models.Model):
         return result.failure_reason if result and not result.verdict and not result.infrastructure_failure else None
 
 
-class Delivery(models.Model):
-    """A lease token: a job given to a runner once. Kept as evidence after it ended. `LeaseToken` is another name of this model.
+class LeaseToken(models.Model):
+    """A lease token: a job given to a runner once. Kept as evidence after it ended.
 
     `runner` has no constraint in the database: a forgotten runner's history stays. Nor has `job`: it would cost every
     claim a look, and the audit of everything compares each delivery with the ledger. judging/rules/failures.py decides `failure`.
@@ -302,6 +312,7 @@ class Delivery(models.Model):
     )
 
     class Meta:
+        db_table = "judging_delivery"
         ordering = ["job", "fence"]
         verbose_name = "lease"
         constraints = [
@@ -319,14 +330,10 @@ class Delivery(models.Model):
         return f"lease {self.fence} of {self.job_id}"
 
 
-LeaseToken = Delivery
-"""The model keeps its first name, because its table, permissions and admin addresses are named after that."""
-
-
 class Attachment(models.Model):
     """A file a delivery left under a role (`log`, `details`); roles are per delivery."""
 
-    delivery = models.ForeignKey(Delivery, on_delete=models.CASCADE, related_name="attachments")
+    delivery = models.ForeignKey(LeaseToken, on_delete=models.CASCADE, related_name="attachments")
     name = models.CharField(max_length=128)
     file = models.OneToOneField(StoredFile, on_delete=models.PROTECT, related_name="attachment")
     created_at = models.DateTimeField(db_default=Now(), editable=False)

@@ -13,7 +13,7 @@ from config.shared.database import Clock
 from judging.errors import JobStateWrong, LeaseForeign, LeaseStale, NotFound, NotStarted
 from judging.files import run_outputs
 from judging.ledger.append import Fallback
-from judging.models import Delivery, Job, LedgerRecord, Outcome, OutcomeKind, ProblemVersion
+from judging.models import Job, LeaseToken, LedgerRecord, Outcome, OutcomeKind, ProblemVersion
 from judging.queue.fallback_leases import return_from_fallback
 from judging.queue.lock import LockedThread, is_of_fallback, lock_job
 from judging.queue.missing_files import set_aside_if_missing
@@ -147,7 +147,7 @@ class Word:
         """Return whether the job failed because contact with this very delivery was lost, and nothing has come since."""
         if self.row.lost != self.token or self.row.outcome is not None:
             return False
-        return Delivery.objects.filter(token=self.token, runner=self.runner).exists()
+        return LeaseToken.objects.filter(token=self.token, runner=self.runner).exists()
 
     @property
     def waits_again(self) -> bool:
@@ -155,12 +155,12 @@ class Word:
         head = head_of(self.locked.jobs.values())
         if self.row.reason != Cause.SILENT or not head.claimable or head.job != self.row.id:
             return False
-        return Delivery.objects.filter(token=self.token, runner=self.runner, job=self.row.id, fence=self.row.fence).exists()
+        return LeaseToken.objects.filter(token=self.token, runner=self.runner, job=self.row.id, fence=self.row.fence).exists()
 
 
 def _take_again(word: Word) -> Word:
     """Hand a job that waits again to the runner that contact was lost with: its run is over, and the outcome is there."""
-    lost = Delivery.objects.get(token=word.token)
+    lost = LeaseToken.objects.get(token=word.token)
     row = word.locked.lease(
         word.row.id,
         runner=word.runner,
@@ -269,7 +269,7 @@ def _has_key(runner: UUID, key: bytes) -> bool:
 @one_read()
 def last_delivery(job: UUID, runner: UUID) -> UUID | None:
     """The token under which this runner held the job last."""
-    return Delivery.objects.filter(job=job, runner=runner).order_by("-fence").values_list("token", flat=True).first()
+    return LeaseToken.objects.filter(job=job, runner=runner).order_by("-fence").values_list("token", flat=True).first()
 
 
 def _keep(word: Word, kind: OutcomeKind, output: bytes, error: str = "") -> Outcome:
@@ -322,7 +322,7 @@ def lose(job: UUID, *, token: UUID) -> Silence:
 
 def _ended_by_limit(row: JobRow, token: UUID) -> bool:
     """Return True if the hard limit ended this delivery. A sweep usually cancels the run before its socket times out."""
-    last = Delivery.objects.filter(token=token, job=row.id, fence=row.fence)
+    last = LeaseToken.objects.filter(token=token, job=row.id, fence=row.fence)
     exceeded = LedgerRecord.objects.filter(job=row.id, type=RecordType.CANCELLED, data__limit__gt=0)
     return row.state is JobState.CANCELLED and last.exists() and exceeded.exists()
 

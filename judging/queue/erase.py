@@ -13,7 +13,7 @@ from django.db.models import Exists, OuterRef, QuerySet
 from judging.files import remove_unattached, run_outputs
 from judging.ledger.records import BLANK_DOCUMENTS, DOCUMENTS
 from judging.ledger.salts import public_documents
-from judging.models import Attachment, Delivery, Job, LedgerRecord, Outcome, Result, Submission, SubmissionFile, Ticket
+from judging.models import Attachment, Job, LeaseToken, LedgerRecord, Outcome, Result, Submission, SubmissionFile, Ticket
 from judging.queue.lock import LockedThread, lock_thread
 from judging.rules.states import OPEN, RecordType
 from judging.transactions import one_read, one_transaction
@@ -55,7 +55,7 @@ def _erase_content(locked: LockedThread, submission: UUID, *, by: str, proving: 
         public = public_documents(result.documents, result.salt, result.metrics)
         results.filter(id=result.id).update(salt="", metrics="", **dict(zip(DOCUMENTS, public, strict=True)))
     Submission.objects.filter(id=submission).update(props="", salt="")
-    Delivery.objects.filter(job__submission=submission).update(runs=None)
+    LeaseToken.objects.filter(job__submission=submission).update(runs=None)
     return _delete_files([submission])
 
 

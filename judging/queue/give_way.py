@@ -9,7 +9,7 @@ from uuid import UUID
 from django.conf import settings
 
 from config.shared.database import database_now
-from judging.models import Delivery, Job
+from judging.models import Job, LeaseToken
 from judging.queue.claim import ClaimedJob, Nothing, Terms, claim_on
 from judging.queue.long_jobs import gives_way
 from judging.rules.limits import granted_lease
@@ -53,7 +53,7 @@ def give_way(
 def _note_pause(held: Job, *, passing: ClaimedJob) -> None:
     """Count the pause as progress. Its moment tells `quiet_leases` which other lease this one waits for."""
     with one_read():
-        Delivery.objects.filter(job=held.id, fence=held.fence, ended_at=None).update(tested_at=passing.row.claimed_at)
+        LeaseToken.objects.filter(job=held.id, fence=held.fence, ended_at=None).update(tested_at=passing.row.claimed_at)
 
 
 def _is_short_of_time(job: Job) -> bool:

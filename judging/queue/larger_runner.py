@@ -2,7 +2,7 @@
 
 from django.db import connection
 
-from judging.models import Delivery
+from judging.models import LeaseToken
 from judging.rules.job import JobRow
 from runners.models import Runner
 
@@ -15,7 +15,7 @@ def ask_for_larger_runner(row: JobRow, *, room_mib: int) -> bool:
 
     The job's thread must be locked. judging/sql/needs.sql reads the note.
     """
-    leases = Delivery.objects.filter(job=row.id)
+    leases = LeaseToken.objects.filter(job=row.id)
     if leases.exclude(needs_mib=None).exists():
         # A crowded runner reports less than it declares. It gets one more try, and not all of them.
         declared = Runner.objects.filter(id=str(row.runner)).values_list("room_mib", flat=True).first()

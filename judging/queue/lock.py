@@ -22,7 +22,7 @@ from judging.errors import JobStateWrong, LeaseForeign, LeaseStale, NotFound
 from judging.ledger.append import Change, Fallback, Outcome, Route, Statement, ThreadRow, append, append_all
 from judging.ledger.covered import SUBMISSION, TICKET
 from judging.ledger.records import row_document
-from judging.models import Delivery
+from judging.models import LeaseToken
 from judging.notify import Event, Judged, Work, announce
 from judging.rules.job import Illegal, JobRow, Move, Scalar, column_of
 from judging.rules.limits import displaced_on_return, head_of
@@ -260,7 +260,7 @@ def _job(values: Sequence[Any]) -> JobRow:
 
 def is_of_fallback(token: UUID | None) -> bool:
     """Return True if the runner got this lease only because it serves the fallback of the job's pool."""
-    return token is not None and Delivery.objects.filter(token=token, is_fallback=True).exists()
+    return token is not None and LeaseToken.objects.filter(token=token, is_fallback=True).exists()
 
 
 def work_of(route: Route) -> Work:

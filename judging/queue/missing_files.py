@@ -16,7 +16,7 @@ from config.shared.database import Clock, recent
 from judging.errors import NotFound, StorageUnavailable
 from judging.files.blobs import is_whole, open_checked
 from judging.files.presence import open_for_runner, this_server, wait_if_away, why_away
-from judging.models import Delivery, Job, Lane, StoredFile, Thread
+from judging.models import Job, Lane, LeaseToken, StoredFile, Thread
 from judging.queue.lock import lock_job
 from judging.queue.reroute import announce_work_of
 from judging.rules.failures import LOST_FILE
@@ -28,9 +28,9 @@ SERVER_GONE = timedelta(minutes=1)
 """A server tries its missing files every ten seconds. After it has not done so for this long, any other server decides."""
 
 
-def misses() -> QuerySet[Delivery]:
+def misses() -> QuerySet[LeaseToken]:
     """Return the last lease of each job that waits for a file."""
-    return Delivery.objects.filter(missed_at__isnull=False, job__state=JobState.QUEUED)
+    return LeaseToken.objects.filter(missed_at__isnull=False, job__state=JobState.QUEUED)
 
 
 def open_sent_file(file: StoredFile, *, job: UUID, runner: UUID) -> IO[bytes]:
@@ -75,7 +75,7 @@ def _set_aside(job: UUID, file: StoredFile, *, runner: UUID) -> bool:
         row = locked.jobs[job]
         if row.state is not JobState.RUNNING or row.runner != runner or row.outcome is not None:
             return False
-        Delivery.objects.filter(job=job, fence=row.fence).update(missing_file=file.id, missed_by=this_server(), missed_at=Clock())
+        LeaseToken.objects.filter(job=job, fence=row.fence).update(missing_file=file.id, missed_by=this_server(), missed_at=Clock())
         locked.end_lease(job, RecordType.REQUEUED, actor="system", cause=Cause.FILE_MISSING)
         locked.write()
     return True

@@ -9,7 +9,7 @@ import structlog
 from django.conf import settings
 from django.db import connection
 
-from judging.models import Delivery, Job, Lane
+from judging.models import Job, Lane, LeaseToken
 from judging.queue.batches import note_failure
 from judging.queue.fallback_leases import return_from_fallback
 from judging.queue.lock import LockedThread, is_of_fallback, lock_free_jobs, write_all
@@ -86,12 +86,12 @@ TOGETHER = 10
 REST = 0.2
 """Its pause after each batch, as a multiple of the batch's time: ten thousand leases that expire together must not stop the claims."""
 _LAPSED = """
-SELECT id FROM judging_job WHERE state = 'running' AND outcome IS NULL
-    AND (lease_until <= judge_now() AND claimed_at + make_interval(secs => granted) <= judge_now()
-        OR started_at + make_interval(secs => timeout::double precision + %s + 1) <= judge_now())
+SELECT id FROM judging_job
+WHERE judge_lease_expired(state, outcome, lease_until, claimed_at, granted)
+    OR state = 'running' AND outcome IS NULL
+        AND started_at + make_interval(secs => timeout::double precision + %s + 1) <= judge_now()
 ORDER BY lease_until
 """
-"""An earlier release stored deadlines before the end of the granted lease, so both times must have passed."""
 
 
 EndLease = Callable[[LockedThread, UUID], Ended | None]
@@ -143,7 +143,7 @@ def _gave_way(row: JobRow) -> bool:
     """Return True if the holder has claimed another job during this one's first delivery."""
     if row.deliveries > 1 or not gives_way(Lane.objects.get(id=row.lane).problem_type, row.priority):
         return False
-    return Delivery.objects.filter(runner=row.runner, claimed_at__gt=row.claimed_at).exists()
+    return LeaseToken.objects.filter(runner=row.runner, claimed_at__gt=row.claimed_at).exists()
 
 
 def end_expired_leases() -> Swept:

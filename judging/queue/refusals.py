@@ -7,7 +7,7 @@ from uuid import UUID
 import structlog
 
 from judging.errors import LeaseForeign, LeaseStale, Refusal
-from judging.models import Delivery, LedgerRecord
+from judging.models import LeaseToken, LedgerRecord
 from judging.queue.lock import LockedThread, lock_job
 from judging.rules.job import Scalar
 from judging.rules.states import RecordType
@@ -56,4 +56,4 @@ def _is_news(job: UUID, token: UUID, actor: str) -> bool:
     A token that was never issued proves nothing, and recording it would let a runner write without end.
     """
     told = LedgerRecord.objects.filter(job=job, type=RecordType.REFUSED, actor=actor, data__token=str(token))
-    return Delivery.objects.filter(token=token, job=job).exists() and told[:MOST_PER_LEASE].count() < MOST_PER_LEASE
+    return LeaseToken.objects.filter(token=token, job=job).exists() and told[:MOST_PER_LEASE].count() < MOST_PER_LEASE

@@ -13,7 +13,7 @@ from judging.ledger.append import Change
 from judging.ledger.records import Record
 from judging.ledger.replay import Divergence, State, format_1
 from judging.ledger.replay.replay import Reading
-from judging.models import Delivery, LedgerRecord, Submission
+from judging.models import LeaseToken, LedgerRecord, Submission
 from judging.queue.lock import LockedThread, lock_thread
 from judging.rules.failures import failure_of
 from judging.rules.job import JobRow, Move
@@ -48,8 +48,8 @@ def _restore_thread(thread: UUID) -> int:
             _add_record(locked, row)
         locked.write()
         deliveries = [delivery._asdict() for row in rows for delivery in state.tales[row.id].deliveries]
-        Delivery.objects.bulk_create(
-            Delivery(job_id=columns.pop("job"), runner_id=columns.pop("runner"), failure=failures.get(columns["token"], ""), **columns)
+        LeaseToken.objects.bulk_create(
+            LeaseToken(job_id=columns.pop("job"), runner_id=columns.pop("runner"), failure=failures.get(columns["token"], ""), **columns)
             for columns in deliveries
         )
     return len(rows)

@@ -9,7 +9,7 @@ from uuid import UUID
 from django.db.models import Count, OuterRef, Q, Subquery
 
 from judging.json_documents import read_object
-from judging.models import Delivery, Job, PromiseState, Result, Verification, VerificationItem
+from judging.models import Job, LeaseToken, PromiseState, Result, Verification, VerificationItem
 from judging.rules.states import OPEN, JobState
 from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import in_words
@@ -128,10 +128,10 @@ def slowest_ms(result: Result) -> float | None:
     return spent if isinstance(spent, int | float) and 0 <= spent < MOST_MS else None
 
 
-def repeated_failures(items: Iterable[VerificationItem]) -> dict[str, Delivery]:
+def repeated_failures(items: Iterable[VerificationItem]) -> dict[str, LeaseToken]:
     """Return, by name, the last failed lease of each submission that is still open although its job has failed several times."""
     names = {item.job: item.name for item in items if item.state == PromiseState.SENT}
-    failed = Delivery.objects.filter(job__in=list(names), job__state__in=OPEN).exclude(failure="")
+    failed = LeaseToken.objects.filter(job__in=list(names), job__state__in=OPEN).exclude(failure="")
     leases = list(failed.order_by("fence"))
     counts = Counter(lease.job_id for lease in leases)
     return {names[lease.job_id]: lease for lease in leases if counts[lease.job_id] >= KEEPS_FAILING_FROM}

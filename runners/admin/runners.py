@@ -26,7 +26,7 @@ from judging.capacity.runner_states import present
 from judging.errors import Refusal
 from judging.files.file_responses import saved
 from judging.markup.json_preview import document
-from judging.models import Delivery, Job, RunnerAttachment
+from judging.models import Job, LeaseToken, RunnerAttachment
 from judging.queue.blame import blamed_runners, recent_leases
 from judging.queue.runners import end_keys, pause_runners, resume_runners, retag_runners, take_back_revoked
 from judging.rules.states import JobState
@@ -334,7 +334,7 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
 
     def _of_runner(self, row: Any) -> dict[str, Any]:
         held = Job.objects.filter(runner=row, state=JobState.RUNNING).select_related("lane__problem", "submission").annotate(now=Clock())
-        lately = Delivery.objects.filter(runner=row).select_related("job__lane__problem", "job__submission").order_by("-claimed_at")
+        lately = LeaseToken.objects.filter(runner=row).select_related("job__lane__problem", "job__submission").order_by("-claimed_at")
         return {
             "connected": answers(row),
             "languages": _languages_of(row),

@@ -13,7 +13,7 @@ from typing import Any
 
 from django.conf import settings
 
-from judging.models import Delivery
+from judging.models import LeaseToken
 from runners.agent.rules.language_table import languages
 from runners.agent.rules.languages import find_toolchains
 from tests.benchmarks.measure import Figure, Spread
@@ -69,7 +69,7 @@ def submitting(address: str, size: Size) -> Iterator[Figure]:
 
 
 def _figure(language: str, waits: list[float], *, note: str) -> Figure:
-    latest = Delivery.objects.order_by("-claimed_at")[: len(waits)]
+    latest = LeaseToken.objects.order_by("-claimed_at")[: len(waits)]
     judging = [(delivery.ended_at - delivery.claimed_at).total_seconds() for delivery in reversed(latest)]
     added = statistics.median(wait - judged for wait, judged in zip(waits, judging, strict=True))
     case = f"{language}: added to the judging"

@@ -13,7 +13,7 @@ from contests.pools import routing
 from contests.problems.holds import review_hold
 from contests.submissions.submit import submit
 from judging import queue, rejudging
-from judging.models import Delivery, Job, Rejudging, Submission, Verification
+from judging.models import Job, LeaseToken, Rejudging, Submission, Verification
 from judging.queue import Report, SourceFile
 from judging.rejudging import Wanted
 from tests import factories
@@ -34,7 +34,7 @@ OWNED = {
     "judging.Job": "job",
     "judging.Submission": "submission",
     "judging.Lane": "lane",
-    "judging.Delivery": "delivery",
+    "judging.LeaseToken": "delivery",
     "judging.Problem": "problem",
     "judging.ProblemVersion": "version",
     "judging.Rejudging": "rejudging",
@@ -80,7 +80,7 @@ class House:
         claimed = factories.claimed(box)
         queue.report(claimed.row.id, Report(verdict=f"{word} verdict", score=1.0), token=claimed.row.token, runner=box.id)
         self.job = Job.objects.get(id=receipt.job)
-        self.delivery = Delivery.objects.get(job=self.job)
+        self.delivery = LeaseToken.objects.get(job=self.job)
 
     def _operate(self, word):
         """Operators rejudge it, verify its problem and publish."""

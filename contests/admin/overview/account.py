@@ -23,7 +23,7 @@ from judging.alerts.kinds import SWEEP_LATE, FixPage
 from judging.alerts.periods import IS_ABSENCE
 from judging.capacity.backlogs import BEARABLE
 from judging.capacity.history import STEPS
-from judging.models import Delivery, Installation, Lane
+from judging.models import Installation, Lane, LeaseToken
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import JobState
 from judging.text import listed, many
@@ -119,7 +119,7 @@ def _alerts(
 
 
 def _fallback_verdicts(contest: Activity, start: datetime, end: datetime) -> Iterator[Event]:
-    helped = Delivery.objects.filter(
+    helped = LeaseToken.objects.filter(
         is_fallback=True,
         ended_at__range=(start, end),
         job__state=JobState.COMPLETED,
@@ -138,7 +138,7 @@ def _lost_leases(contest: Activity, start: datetime, end: datetime) -> Iterator[
         "ended_at__gte": start,
         "ended_at__lte": end,
     }
-    lost = Delivery.objects.filter(**filters).exclude(failure="")
+    lost = LeaseToken.objects.filter(**filters).exclude(failure="")
     found = lost.aggregate(
         leases=Count("*"),
         expired=Count("token", filter=Q(failure=LEASE_RAN_OUT)),
@@ -151,6 +151,6 @@ def _lost_leases(contest: Activity, start: datetime, end: datetime) -> Iterator[
     names = listed(name or "a forgotten runner" for name in found["names"])
     counts = {"expired": found["expired"], "failed": found["leases"] - found["expired"]}
     how = listed(f"{count} {word}" for word, count in counts.items() if count)
-    address = reverse("admin:judging_delivery_changelist", query={"ended": "lost", **filters})
+    address = reverse("admin:judging_leasetoken_changelist", query={"ended": "lost", **filters})
     words = f"{names} lost {many(found['leases'], 'lease')}: {how}."
     yield Event(found["first_at"], found["last_at"], words, "Open leases", address)

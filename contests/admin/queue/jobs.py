@@ -19,7 +19,7 @@ from contests.admin.shared.senders import ACTIVITY, sender
 from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, RejudgeForm, RejudgeManyForm
 from contests.models import Participant
 from contests.pools.history import EVER, NEVER, PoolHistory
-from judging.models import Delivery, Job, Lane
+from judging.models import Job, Lane, LeaseToken
 from judging.models.submissions import is_private
 from judging.rules.states import JobState
 from runners.models import BY_NAME, Pool
@@ -116,7 +116,7 @@ class ContestJobExtension(AdminExtension):
         return "A new attempt was opened."
 
 
-@register_extension(Delivery)
+@register_extension(LeaseToken)
 class ContestLeaseExtension(AdminExtension):
     list_filter = [(f"job__lane__{ACTIVITY}", SeenSelectFilter)]
 

@@ -10,7 +10,7 @@ from contests.admin.shared.teams_field import TeamsField
 from contests.models import Activity
 from contests.site.languages import name_of
 from contests.site.wording import worded
-from judging.models import Delivery
+from judging.models import LeaseToken
 from runners.agent.rules.language_table import languages
 
 NAMES = ("teams", "language", "machine", "since", "until")
@@ -40,7 +40,7 @@ class MoreFilters(forms.Form):
             if chosen[name]:
                 yield Q((lookup, chosen[name]))
         if chosen["machine"]:
-            yield Q(id__in=Delivery.objects.filter(runner__name__iexact=chosen["machine"]).values("job__submission"))
+            yield Q(id__in=LeaseToken.objects.filter(runner__name__iexact=chosen["machine"]).values("job__submission"))
         if chosen["language"]:
             used = self.contest.submissions.values_list("language", flat=True).distinct()
             # One language has several names.

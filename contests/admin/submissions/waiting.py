@@ -20,7 +20,7 @@ from judging.capacity.place_in_queue import waiting
 from judging.capacity.waits import in_thread, takers_of, waits_of
 from judging.capacity.why_waiting import ABOUT_RUNNERS, STEPPED_OVER, WAITS_FOR, Obstacle, WaitsFor
 from judging.files.presence import is_known_away
-from judging.models import Delivery, Job, Lane, Submission
+from judging.models import Job, Lane, LeaseToken, Submission
 from judging.models.carried import was_carried_over
 from judging.queue.lock import is_of_fallback
 from judging.rules.failures import LEASE_RAN_OUT
@@ -238,7 +238,7 @@ def history(submission: Submission, job: Job, team: str, *, now: datetime) -> It
         yield Event("Next: it is taken from this runner and judged from the start.", job.lease_until)
 
 
-def _ending(delivery: Delivery, name: str) -> str:
+def _ending(delivery: LeaseToken, name: str) -> str:
     if delivery.needs_mib:
         return f"{name} had too little memory for it."
     if delivery.failure == LEASE_RAN_OUT:  # our words: a machine that is lost gives no reason

@@ -23,7 +23,7 @@ from contests.contest_api.view import Audience, Item, View, current_view
 from contests.models import ContestSubmission, EventFeed, FeedObject
 from judging.errors import NotFound
 from judging.ledger import feed as ledger
-from judging.models import Delivery
+from judging.models import LeaseToken
 from judging.transactions import one_transaction
 from runners.agent import VERSION
 
@@ -106,7 +106,7 @@ def _with_runs(view: View) -> dict[int, int]:
     """Return the size of the runs so far, by the number of each submission that is being judged. The ledger does not know them."""
     if not view.feedback.tests:
         return {}
-    held = Delivery.objects.filter(ended_at=None, runs__isnull=False, job__lane__in=view.problems).order_by("token")
+    held = LeaseToken.objects.filter(ended_at=None, runs__isnull=False, job__lane__in=view.problems).order_by("token")
     return dict(held.values_list("job__submission__number", Length(Cast("runs", TextField()))))
 
 

@@ -12,7 +12,7 @@ from judging.capacity.stalls import is_of_team, is_over_time
 from judging.capacity.survey import Survey
 from judging.capacity.waits import Heap
 from judging.capacity.why_waiting import Obstacle
-from judging.models import Delivery, Job
+from judging.models import Job, LeaseToken
 from judging.rules.failures import OVER_LIMIT
 from judging.rules.states import JobState, Priority
 from judging.text import listed, many
@@ -76,7 +76,7 @@ def holding_alerts(heaps: Sequence[Heap], now: datetime) -> Iterator[Alert]:
     if not held_up:
         return
 
-    later = Delivery.objects.filter(runner=OuterRef("runner"), claimed_at__gt=OuterRef("claimed_at"))
+    later = LeaseToken.objects.filter(runner=OuterRef("runner"), claimed_at__gt=OuterRef("claimed_at"))
     gave_way = later.filter(Q(ended_at=None) | Q(ended_at__gt=since))
     is_long = Q(priority=Priority.JURY) | Q(lane__problem_type=GENERATING_TYPE)
     holding = Job.objects.filter(is_long, ~Exists(gave_way), state=JobState.RUNNING, claimed_at__lt=since)
@@ -98,6 +98,6 @@ def holding_alerts(heaps: Sequence[Heap], now: datetime) -> Iterator[Alert]:
 def cancelled_by_the_clock(*, since: datetime) -> list[Any]:
     """Return the teams' jobs that were cancelled for their length, and whose submissions are still without a verdict."""
     jobs = Job.objects.filter(state=JobState.CANCELLED, finished_at__gt=since, reason__startswith=OVER_LIMIT)
-    lease = Delivery.objects.filter(job=OuterRef("id"), fence=OuterRef("fence"))
+    lease = LeaseToken.objects.filter(job=OuterRef("id"), fence=OuterRef("fence"))
     named = unsettled(jobs).annotate(runner_name=Subquery(lease.values("runner__name")[:1]))
     return [job for job in named.select_related("lane")[:MOST_JOBS] if is_of_team(job)]

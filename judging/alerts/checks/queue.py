@@ -87,8 +87,10 @@ def of_the_reaper(survey: Survey) -> Iterator[Alert]:
         headline = "The reaper has not run lately, so jobs of lost runners do not return to the queue."
         yield Alert(REAPER, headline, f"Is “{settings.COMMAND} reap” in cron?", since=survey.installation.last_sweep_at)
 
-    if overdue := [job for job in survey.running if job.lease_until and job.lease_until <= survey.now]:
-        headline = f"{many(len(overdue), 'lease')} expired, and not yet ended by the reaper."
+    # The survey has the running jobs already, so this costs a query only when a deadline has passed.
+    is_any_late = any(job.lease_until and job.lease_until <= survey.now for job in survey.running)
+    if is_any_late and (expired := Job.objects.with_expired_lease().count()):
+        headline = f"{many(expired, 'lease')} expired, and not yet ended by the reaper."
         remedy = "Its next run returns the jobs to the queue."
         yield Alert(OVERDUE, headline, remedy, red=False, filter="state__exact=running")
 

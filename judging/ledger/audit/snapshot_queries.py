@@ -8,7 +8,7 @@ from msgspec.json import decode
 
 from judging.ledger.covered import TABLES
 from judging.ledger.records import Record, documents_digest
-from judging.ledger.replay import Delivery, Judgement, Seal, StoredJob, Tables, ThreadColumns
+from judging.ledger.replay import Judgement, LeaseRow, Seal, StoredJob, Tables, ThreadColumns
 from judging.ledger.salts import public_documents
 from judging.rules.ids import id_of_bytes
 from judging.rules.job import JobRow, column_of
@@ -99,9 +99,9 @@ def _job(row: tuple[Any, ...]) -> StoredJob:
     return StoredJob(row[1], tuple(values))
 
 
-def _delivery(row: tuple[Any, ...]) -> Delivery:
+def _delivery(row: tuple[Any, ...]) -> LeaseRow:
     _, token, job, fence, runner, claimed_at, ended_at, ending = row
-    return Delivery(id_of_bytes(token), id_of_bytes(job), fence, _id(runner), claimed_at, ended_at, ending)  # type: ignore[arg-type] # damage may leave none
+    return LeaseRow(id_of_bytes(token), id_of_bytes(job), fence, _id(runner), claimed_at, ended_at, ending)  # type: ignore[arg-type] # damage may leave none
 
 
 def _judgement(row: tuple[Any, ...]) -> Judgement:

@@ -6,4 +6,4 @@ exported ledger wherever there is a Python.
 
 from judging.ledger.replay.compare_tables import Seal, StoredJob, Tables, ThreadColumns, compare, settled
 from judging.ledger.replay.replay import apply, claimable, replay
-from judging.ledger.replay.state import Delivery, Difference, Divergence, Judgement, Kind, Place, State, Tale
+from judging.ledger.replay.state import Difference, Divergence, Judgement, Kind, LeaseRow, Place, State, Tale

@@ -6,11 +6,11 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from judging.ledger.replay.other_rows import Key
-from judging.ledger.replay.state import Delivery, Difference, Divergence, Judgement, Kind, Place, State, Tale
+from judging.ledger.replay.state import Difference, Divergence, Judgement, Kind, LeaseRow, Place, State, Tale
 from judging.rules.job import JobRow
 from judging.rules.limits import head_of
 
-Row = Delivery | Judgement | None
+Row = LeaseRow | Judgement | None
 _NOTHING = Tale(None, None, 0)
 MISSING = "the row is missing"
 INVENTED = "a row that the ledger never tells of"
@@ -56,7 +56,7 @@ class Tables(NamedTuple):
     thread: ThreadColumns | None
     seal: Seal | None = None
     jobs: Sequence[StoredJob] = ()
-    deliveries: Sequence[Delivery] = ()
+    deliveries: Sequence[LeaseRow] = ()
     judgements: Sequence[Judgement] = ()
     others: Sequence[tuple[Key, Mapping[str, Any]]] = ()
 
@@ -139,7 +139,7 @@ def _compare_job(place: Place, tale: Tale, stored: StoredJob | None) -> None:
         raise Divergence(Kind.TABLE, ALTERED, place, Difference("job.n", tale.n, stored.n))
 
 
-def _compare_deliveries(state: State, stored: Iterable[Delivery]) -> None:
+def _compare_deliveries(state: State, stored: Iterable[LeaseRow]) -> None:
     found = {delivery.token: delivery for delivery in stored}
     for job, tale in state.tales.items():
         for delivery in tale.deliveries:
@@ -188,7 +188,7 @@ def _compare_columns(place: Place, logged: Mapping[str, Any], found: Mapping[str
 
 def _compare_row(table: str, place: Place, tale: Tale, logged: Row, found: Row) -> None:
     """Two rows that differ. Deliveries may go with a row that is reclaimed, results never."""
-    may_be_gone = tale.row is None and isinstance(logged, Delivery)
+    may_be_gone = tale.row is None and isinstance(logged, LeaseRow)
     if tale.dark or (found is None and may_be_gone):
         return
     if logged is None or found is None:

@@ -9,7 +9,7 @@ from uuid import UUID
 
 from judging.ledger.records import BLANK_DOCUMENTS, NO_ROW, VERSION, Record, RowText, documents_digest, row_digest
 from judging.ledger.replay import format_1, other_rows, thread_rules
-from judging.ledger.replay.state import Delivery, Difference, Divergence, Judgement, Kind, Place, State, Tale
+from judging.ledger.replay.state import Difference, Divergence, Judgement, Kind, LeaseRow, Place, State, Tale
 from judging.rules import transitions
 from judging.rules.ids import id_of
 from judging.rules.job import Illegal, JobRow, Move
@@ -283,11 +283,11 @@ def _told(record: Record, kind: RecordType, tale: Tale | None, after: JobRow, te
     return Tale(after, text, record.n, deliveries, judgement, tale.untold)
 
 
-def _delivery(row: JobRow) -> Delivery:
+def _delivery(row: JobRow) -> LeaseRow:
     assert row.token is not None
     assert row.runner is not None
     assert row.claimed_at is not None
-    return Delivery(row.token, row.id, row.fence, row.runner, row.claimed_at)
+    return LeaseRow(row.token, row.id, row.fence, row.runner, row.claimed_at)
 
 
 def _judgement(record: Record, tale: Tale) -> Judgement:

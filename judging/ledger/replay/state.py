@@ -88,7 +88,7 @@ class Divergence(Exception):
         return {name: None if value is None else str(value) for name, value in values.items()} | {"n": self.place.n}
 
 
-class Delivery(NamedTuple):
+class LeaseRow(NamedTuple):
     """One delivery as the ledger tells it; `ending` is empty, and `ended_at` None, while it lasts."""
 
     token: UUID
@@ -127,7 +127,7 @@ class Tale(NamedTuple):
     row: JobRow | None
     text: RowText | None
     n: int
-    deliveries: tuple[Delivery, ...] = ()
+    deliveries: tuple[LeaseRow, ...] = ()
     judgement: Judgement | None = None
     untold: int = 0
     dark: bool = False

@@ -7,6 +7,7 @@ from uuid import UUID, uuid4
 import pytest
 from django.contrib import admin as django_admin
 from django.contrib.contenttypes.models import ContentType
+from django.urls import reverse
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from judging.models import Installation
@@ -23,11 +24,16 @@ BODY = {"reason": "because", "mode": "ordinary", "password": "secret", "priority
 """The form values of any act."""
 
 
+def place_of(model) -> str:
+    """Return the address of a model's list, below the admin's own."""
+    return reverse(f"admin:{model._meta.app_label}_{model._meta.model_name}_changelist").removeprefix("/admin/")
+
+
 def addresses() -> list[tuple[str, str]]:
     """Each address with ids of one kind of thing, and which kind."""
     found = []
     for model, page in django_admin.site._registry.items():
-        label, place = model._meta.label, f"{model._meta.app_label}/{model._meta.model_name}/"
+        label, place = model._meta.label, place_of(model)
         found += [(label, place + str(entry.pattern)) for entry in page.get_urls() if "<" in str(entry.pattern)]
     return found
 
@@ -170,6 +176,6 @@ def test_acts_on_many_take_theirs_as_what_is_made_up(world, role):
         new = made_up(row)
         for act in ["delete_selected", *bulk_action_names(page)]:
             ticked = {"action": act, **BODY}
-            place = f"{model._meta.app_label}/{model._meta.model_name}/"
+            place = place_of(model)
             answers = [post(client, place, ticked | {"_selected_action": [str(id_)]}) for id_ in (row.pk, new)]
             assert said(answers[0], row.pk) == said(answers[1], new), (place, act)

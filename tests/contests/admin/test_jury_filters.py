@@ -5,7 +5,7 @@ import pytest
 from contests.access import Role
 from contests.clarifications import questions as clarifications
 from contests.models import Clarification, Participant
-from judging.models import Delivery, RejudgingItem
+from judging.models import LeaseToken, RejudgingItem
 from tests import factories
 from tests.support.reading import links, texts, words
 
@@ -45,7 +45,7 @@ def test_all_filters_of_submissions_combine_and_choose_what_is_rejudged(cup):
 
     assert found(teams="Ravens, too") == [2]
     assert found(since=sent[1].created_at.isoformat(), until=sent[2].created_at.isoformat()) == [1]
-    assert found(machine=Delivery.objects.get(job__submission=sent[0]).runner.name) == [0]
+    assert found(machine=LeaseToken.objects.get(job__submission=sent[0]).runner.name) == [0]
     assert found(language="java") == found(since="noon") == found(teams="71, owls") == found(teams=",") == []
     assert "No team has the number, login or name “owls”." in words(jury.get(SUBMISSIONS, {"teams": "71, owls"}))
     page = jury.get(SUBMISSIONS, {"teams": "71, RAVENS", "language": "python3", "kind": "rejected"})

@@ -42,7 +42,7 @@ PAGES = {
     "judging.Rejudging": ("ACJO", "", ""),
     "judging.Verification": ("ACJO", "", ""),
     "judging.Lane": ("ACJO", "", ""),
-    "judging.Delivery": ("ACJO", "", ""),
+    "judging.LeaseToken": ("ACJO", "", ""),
     "judging.LedgerRecord": ("ACJO", "", ""),
     "judging.Problem": ("ACJO", "AC", "AC"),
     "judging.ProblemVersion": ("ACJO", "", ""),

@@ -110,7 +110,7 @@ def work_in_every_state(count):
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "label",
-    ["judging.Job", "judging.Submission", "judging.Delivery", "judging.LedgerRecord", "judging.Lane", "runners.Runner"],
+    ["judging.Job", "judging.Submission", "judging.LeaseToken", "judging.LedgerRecord", "judging.Lane", "runners.Runner"],
 )
 def test_a_list_asks_no_more_of_many_rows_than_of_few(client, label):
     _, address = PAGES[label]
@@ -124,7 +124,7 @@ def test_a_list_asks_no_more_of_many_rows_than_of_few(client, label):
     assert len(many) <= 13
 
 
-@pytest.mark.parametrize("label", ["judging.Job", "judging.Submission", "judging.Delivery", "judging.LedgerRecord"])
+@pytest.mark.parametrize("label", ["judging.Job", "judging.Submission", "judging.LeaseToken", "judging.LedgerRecord"])
 def test_a_list_of_a_large_table_is_never_counted(client, label):
     _, address = PAGES[label]
     table = label.lower().replace(".", "_")

@@ -117,7 +117,7 @@ def test_somebody_who_may_see_nothing_gets_no_numbers():
 def test_an_autocomplete_answers_only_those_who_may_see_its_page(staff):
     client = staff("judging.view_job")
 
-    asked = {"app_label": "judging", "model_name": "delivery", "field_name": "runner", "term": ""}
+    asked = {"app_label": "judging", "model_name": "leasetoken", "field_name": "runner", "term": ""}
 
     assert client.get("/admin/autocomplete/", asked).status_code == 403
 

@@ -174,7 +174,7 @@ AUTOCOMPLETES = [
     ("contests", "participant", "activity"),
     ("contests", "participant", "user"),
     ("contests", "activity", "organization"),
-    ("judging", "delivery", "runner"),
+    ("judging", "leasetoken", "runner"),
     ("judging", "problemversion", "problem"),
     ("contests", "operator", "user"),
 ]

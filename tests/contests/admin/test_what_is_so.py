@@ -17,7 +17,7 @@ from contests.standings.late import Lateness
 from contests.standings.points import Problem
 from contests.submissions import evidence
 from judging import queue, rejudging
-from judging.models import Delivery, ProblemVersion, Rejudging
+from judging.models import LeaseToken, ProblemVersion, Rejudging
 from tests.factories import RoundFactory
 from tests.support.open_forms import OpenForm
 from tests.support.reading import elements, texts, words
@@ -174,4 +174,4 @@ def test_a_typed_test_has_no_file_s_name(cup, monkeypatch, is_typed, name):
     monkeypatch.setattr(evidence, "_test_name", lambda *_: "secret/1/002")
     test = evidence.ReportedTest(sent.lane_id, version.id, 2)
 
-    assert evidence.names_of_tests({Delivery.objects.get().pk: test}) == {test: name}
+    assert evidence.names_of_tests({LeaseToken.objects.get().pk: test}) == {test: name}

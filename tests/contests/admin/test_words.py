@@ -62,5 +62,5 @@ def test_stored_permissions_have_the_names_that_the_models_declare():
     declared = dict(apps.get_model("runners.Runner")._meta.permissions)
 
     assert declared.items() <= stored.items()
-    assert (stored["view_delivery"], stored["view_job"], stored["add_pool"]) == ("Can view lease", "Can view job", "Can add pool")
+    assert (stored["view_leasetoken"], stored["view_job"], stored["add_pool"]) == ("Can view lease", "Can view job", "Can add pool")
     assert [name for name in stored.values() if OLD_WORDS.search(name)] == []

@@ -21,7 +21,7 @@ from contests.site.live.fingerprints import read_stored
 from contests.site.live.subscription import PageKind, Reader, Subscription
 from contests.standings.compute import Scoring
 from judging import queue
-from judging.models import Delivery
+from judging.models import LeaseToken
 from judging.queue import Report
 from judging.queue.tests_done import note_tests
 from tests import factories
@@ -220,10 +220,10 @@ def test_progress_is_told_where_the_page_shows_it(cup, pages, level, is_told):
     pages.add("", cup.ravens)
     cup.sent(cup.ravens)
     factories.claimed(factories.box())
-    Delivery.objects.update(tests_done=1, tests=9)
+    LeaseToken.objects.update(tests_done=1, tests=9)
     pages.poll()
 
-    Delivery.objects.update(tests_done=F("tests_done") + 1)
+    LeaseToken.objects.update(tests_done=F("tests_done") + 1)
 
     assert bool(pages.poll()) is is_told
 

@@ -13,7 +13,7 @@ from contests.models import Activity, Participant
 from contests.submissions.retention import restore_pruned
 from judging import queue
 from judging.files import run_outputs
-from judging.models import Attachment, Delivery, Job, Outcome, StoredFile, Submission
+from judging.models import Attachment, Job, LeaseToken, Outcome, StoredFile, Submission
 from tests import factories
 from tests.support.contests import send
 from tests.support.ledger import damage, diverged, equal, rewrite
@@ -60,7 +60,7 @@ def everything(contest, student, admin):
 
 
 def job_rows():
-    return [row | {"n": None} for row in Job.objects.values()], list(Delivery.objects.values())
+    return [row | {"n": None} for row in Job.objects.values()], list(LeaseToken.objects.values())
 
 
 def prune_as_released(contest, clock):

@@ -10,7 +10,7 @@ from django.utils import timezone
 
 from judging import queue
 from judging.errors import Refusal
-from judging.models import Delivery, Job, LeaseToken, LedgerRecord
+from judging.models import Job, LeaseToken, LedgerRecord
 from tests import factories
 from tests.support.queue import renew, report
 from tests.support.reading import elements, links, told, words
@@ -326,7 +326,6 @@ def test_the_pages_of_a_job_and_its_lease_explain_every_column(client):
 
     pages = {Job: page_of(client, held.id), LeaseToken: words(client.get(f"/admin/judging/delivery/{held.token}/change/"))}
 
-    assert LeaseToken is Delivery
     for model, page in pages.items():
         assert [field.name for field in model._meta.concrete_fields if not field.help_text or field.help_text not in page] == []
 

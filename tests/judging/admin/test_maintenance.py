@@ -178,6 +178,21 @@ def test_a_sweep_by_hand_brings_a_lapsed_job_back(client, held, clock):
     assert "Done: 1 lease expired, 1 job returned to the queue" in " ".join(told(client))
 
 
+@pytest.mark.parametrize(("has_arrived", "expired"), [(False, 1), (True, 0)])
+def test_every_page_counts_the_expired_leases_that_the_reaper_will_end(client, clock, has_arrived, expired):
+    factories.submission()
+    runner = factories.box().id
+    job = queue.claim_on_channel(runner).row
+    if has_arrived:
+        assert queue.finish(job.id, runner=runner, token=job.token, output=b"{}")
+    clock.forward(seconds=601)
+
+    assert client.get("/admin/reaper/").context["overdue"] == expired
+    assert f"{expired} expired lease" in words(client.get(f"{PAGE}sweep-now/"))
+    assert words(client.get("/admin/health/")).count("1 lease expired, and not yet") == expired
+    assert queue.sweep().lapsed == expired
+
+
 def test_a_part_that_keeps_itself_fresh_does_not_swallow_what_the_next_page_is_to_say(client):
     done = client.post(f"{PAGE}drain/", {"reason": "moving the rack"}, headers={"HX-Request": "true"})
     assert done.headers["HX-Redirect"]

@@ -4,7 +4,7 @@ import pytest
 
 from judging import queue
 from judging.alerts.current import current_alerts
-from judging.models import Delivery, Job, Problem
+from judging.models import Job, LeaseToken, Problem
 from judging.queue import Nothing
 from judging.queue.claim import waits_for
 from runners.models import Runner
@@ -40,7 +40,7 @@ def test_only_that_job_goes_to_a_larger_runner(lesson, small):
     assert small.claim()["jobId"] == str(modest.job)
     assert queue.claim(equal.box.id) is Nothing.WANT_OF_WORK
     assert large.claim()["jobId"] == str(greedy.job)
-    assert not Delivery.objects.exclude(failure="").exists()
+    assert not LeaseToken.objects.exclude(failure="").exists()
 
 
 def test_without_a_larger_runner_for_it_the_job_fails_at_once_and_blames_nobody(lesson, small):

@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 
 from judging import queue
-from judging.models import Delivery, Job
+from judging.models import Job, LeaseToken
 from judging.queue.reap import end_expired_leases
 from runners.agent.worker.loop import Habits
 from runners.models import Runner, RunnerState
@@ -70,7 +70,7 @@ class Night:
 def test_no_submission_waits_long_or_is_lost_and_the_fallback_rests_afterwards(transactional_db, clock):
     night = Night(clock)
     night.play(2)
-    assert not Delivery.objects.filter(is_fallback=True).exists()
+    assert not LeaseToken.objects.filter(is_fallback=True).exists()
 
     cut_at = clock.now()
     night.cut_power(night.hall[:6])
@@ -84,9 +84,9 @@ def test_no_submission_waits_long_or_is_lost_and_the_fallback_rests_afterwards(t
     night.play(2, sending=False)
 
     assert set(Job.objects.values_list("state", flat=True)) == {"completed"}
-    sound_leases = Delivery.objects.exclude(runner=night.broken).filter(job__created_at__gte=cut_at + TWO_MINUTES)
+    sound_leases = LeaseToken.objects.exclude(runner=night.broken).filter(job__created_at__gte=cut_at + TWO_MINUTES)
     first_leases = sound_leases.order_by("job_id", "fence").distinct("job_id").values_list("claimed_at", "job__created_at")
     assert max(claimed_at - sent_at for claimed_at, sent_at in first_leases) <= TWO_MINUTES
-    assert Delivery.objects.filter(runner=night.broken).exists()
-    assert not Delivery.objects.filter(is_fallback=True, claimed_at__gte=calm_at).exists()
+    assert LeaseToken.objects.filter(runner=night.broken).exists()
+    assert not LeaseToken.objects.filter(is_fallback=True, claimed_at__gte=calm_at).exists()
     equal()

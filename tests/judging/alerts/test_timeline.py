@@ -14,7 +14,7 @@ from judging.alerts import incidents
 from judging.alerts.checks.work import CONTEST
 from judging.alerts.kinds import Alert
 from judging.alerts.watch import note_alerts
-from judging.models import AlertPeriod, Delivery, Installation
+from judging.models import AlertPeriod, Installation, LeaseToken
 from runners.models import Pool, Runner
 from tests import factories
 from tests.support.open_forms import OpenForm
@@ -252,7 +252,7 @@ def test_the_account_counts_only_the_verdicts_of_the_fallback(site, operator):
     for ends_with_verdict, is_fallback in ((True, True), (True, True), (True, False), (False, True)):
         sent = site.send("hall")
         job = claimed(hall(1)[0])
-        Delivery.objects.filter(token=job.row.token).update(is_fallback=is_fallback)
+        LeaseToken.objects.filter(token=job.row.token).update(is_fallback=is_fallback)
         if not ends_with_verdict:
             queue.give_back(sent.job, by="user:1", reason="")
             job = claimed(hall(2)[0])

@@ -17,7 +17,7 @@ from judging.files import blob_name
 from judging.files.presence import this_server
 from judging.ledger.audit import audit
 from judging.ledger.replay.thread_rules import require_actor
-from judging.models import AuditResult, Delivery, Job, LedgerRecord
+from judging.models import AuditResult, Job, LeaseToken, LedgerRecord
 from judging.queue.missing_files import give_up_missing
 from judging.rules.job import Illegal
 from judging.rules.states import RecordType
@@ -64,7 +64,7 @@ def test_the_job_waits_aside_uses_no_lease_and_goes_on_by_itself(api, work, stor
     refused(fetch(api, job), 404, "not_found")
 
     assert Job.objects.values_list("state", "deliveries").get(id=job["jobId"]) == ("queued", 0)
-    assert list(Delivery.objects.values_list("failure", flat=True)) == [""]
+    assert list(LeaseToken.objects.values_list("failure", flat=True)) == [""]
     following = api.claim()
     assert (following["jobId"], fetch(api, following).body) == (str(behind.job), b"print(2)")
     check_storage()

@@ -7,7 +7,7 @@ import pytest
 
 from config.settings import _limits
 from judging import queue
-from judging.models import Attachment, Delivery, Job, Result
+from judging.models import Attachment, Job, LeaseToken, Result
 from runners.models import Runner
 from tests import factories
 from tests.support.levels import first_in_gate
@@ -222,7 +222,7 @@ def test_files_come_with_the_report_and_none_can_fail_it(api, job):
 
     kept = dict(Attachment.objects.values_list("name", "file"))
     assert {name: str(file) for name, file in kept.items()} == {"log": log, "\ufffd\ufffd": details}
-    assert set(Attachment.objects.values_list("delivery", flat=True)) == {Delivery.objects.get().token}
+    assert set(Attachment.objects.values_list("delivery", flat=True)) == {LeaseToken.objects.get().token}
 
 
 def test_roles_of_an_ended_delivery_do_not_block_the_next(api, job):

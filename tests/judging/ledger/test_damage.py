@@ -6,7 +6,7 @@ from django.db import connection
 from judging import queue
 from judging.ledger.audit import audit
 from judging.ledger.replay import Difference, Kind
-from judging.models import AuditResult, Delivery, Job, Lane, LedgerRecord, Result, Thread, Ticket
+from judging.models import AuditResult, Job, Lane, LeaseToken, LedgerRecord, Result, Thread, Ticket
 from judging.queue import Report
 from tests.factories import LaneFactory
 from tests.support.ledger import altered, damage, diverged, equal, past_the_triggers, records, rewrite
@@ -105,7 +105,7 @@ DELIVERY_COLUMNS = [
 
 
 def test_a_changed_delivery_is_named(past, subtests):
-    token = Delivery.objects.get(job=past.judged, fence=1).token
+    token = LeaseToken.objects.get(job=past.judged, fence=1).token
     for column, value in DELIVERY_COLUMNS:
         changed = altered("judging_delivery", column, value, "token = %s", token)
         with subtests.test(column), changed as (before, after):
@@ -116,7 +116,7 @@ def test_a_changed_delivery_is_named(past, subtests):
 
 
 def test_a_delivery_that_is_gone_or_invented_is_told(past):
-    token = Delivery.objects.get(job=past.judged, fence=1).token
+    token = LeaseToken.objects.get(job=past.judged, fence=1).token
     damage("UPDATE judging_delivery SET token = '00000000-0000-0000-0000-000000000001' WHERE token = %s", token)
 
     found = diverged()

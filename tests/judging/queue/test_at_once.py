@@ -12,7 +12,7 @@ from django.db import OperationalError, connection, transaction
 
 from judging import queue
 from judging.errors import RunnerNotApproved, StorageBusy, StorageUnavailable
-from judging.models import Delivery, Job, Lane, LedgerRecord, Maintenance, Problem, Result
+from judging.models import Job, Lane, LeaseToken, LedgerRecord, Maintenance, Problem, Result
 from judging.queue import Nothing
 from judging.rules.states import Priority
 from runners import registration
@@ -154,7 +154,7 @@ def test_sweeps_reports_and_cancels_among_threads_of_many_lanes_end_each_hold_on
     assert sum(one.lapsed for one in swept) == LedgerRecord.objects.filter(type="expired").count()
     assert sum(one.orphaned for one in swept) == LedgerRecord.objects.filter(type="requeued", actor="reaper").count()
     assert not Job.objects.filter(state="running").exists()
-    assert not Delivery.objects.filter(ended_at=None).exists()
+    assert not LeaseToken.objects.filter(ended_at=None).exists()
     equal()
 
 

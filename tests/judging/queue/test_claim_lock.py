@@ -8,7 +8,7 @@ import pytest
 from config.shared.database import Clock
 from judging import queue
 from judging.errors import RunnerNotApproved
-from judging.models import Delivery
+from judging.models import LeaseToken
 from judging.queue import Nothing
 from judging.transactions import joint_transaction
 from runners.models import Runner
@@ -48,7 +48,7 @@ def test_a_claim_does_not_pass_a_revocation_that_waits_for_an_earlier_claim(hall
     assert revocation.result(PATIENCE_SECONDS) == [first.job]
     with pytest.raises(RunnerNotApproved):
         later_claim.result(PATIENCE_SECONDS)
-    assert not Delivery.objects.filter(job=second.job).exists()
+    assert not LeaseToken.objects.filter(job=second.job).exists()
 
 
 def test_a_claim_that_waited_leaves_the_job_that_its_runner_failed_meanwhile(hall, box_1, box_2, start):

@@ -9,7 +9,7 @@ from django.conf import settings
 from config.shared.database import Clock
 from judging import queue
 from judging.ledger.audit.explain import history_of
-from judging.models import Delivery, Lane, Maintenance, Problem
+from judging.models import Lane, LeaseToken, Maintenance, Problem
 from judging.queue import ClaimedJob, Nothing, Report
 from judging.queue.blame import recent_leases
 from judging.queue.pause_failing import held_back_runners
@@ -53,7 +53,7 @@ def test_a_job_is_offered_after_a_minute_and_its_lease_says_so(hall, spare, cloc
 
     report(claimed(spare))
 
-    assert (stored(job).state, Delivery.objects.get().is_fallback) == ("completed", True)
+    assert (stored(job).state, LeaseToken.objects.get().is_fallback) == ("completed", True)
     equal()
 
 
@@ -69,7 +69,7 @@ def test_the_class_decides_first_and_then_whose_work_it_is(hall, spare, clock):
     in_order = [(whose, priority) for priority in Priority for whose in ("own", "helped")]
     assert taken == [jobs[whose, priority] for whose, priority in in_order if whose == "own" or priority <= Priority.PRACTICE]
     assert queue.claim(spare) is Nothing.WANT_OF_WORK
-    assert Delivery.objects.filter(is_fallback=True).count() == 3
+    assert LeaseToken.objects.filter(is_fallback=True).count() == 3
 
 
 def test_a_young_job_hides_no_older_one_behind_it(hall, spare, clock):
@@ -112,7 +112,7 @@ def test_two_pools_can_be_each_others_fallback(hall, spare, box_1, clock):
         job = hall.submit(lane=lane).job
         clock.forward(seconds=60)
         report(claimed(helper))
-        assert Delivery.objects.get(job=job).is_fallback
+        assert LeaseToken.objects.get(job=job).is_fallback
 
     equal()
 
@@ -120,7 +120,7 @@ def test_two_pools_can_be_each_others_fallback(hall, spare, box_1, clock):
 def test_a_runner_of_both_pools_takes_the_job_as_its_own(hall, waited):
     claimed(hall.runner("both", tags=["default", "spare"]))
 
-    assert not Delivery.objects.get().is_fallback
+    assert not LeaseToken.objects.get().is_fallback
 
 
 def test_without_the_fallback_nothing_is_offered(spare, waited):
@@ -340,7 +340,7 @@ def test_a_late_result_on_the_channel_is_still_the_fallbacks(spare, waited, cloc
     assert queue.process(queue.finish(row.id, runner=spare, token=row.token, output=ACCEPTED))
 
     assert stored(waited).state == "completed"
-    assert list(Delivery.objects.values_list("is_fallback", flat=True)) == [True, True]
+    assert list(LeaseToken.objects.values_list("is_fallback", flat=True)) == [True, True]
     equal()
 
 

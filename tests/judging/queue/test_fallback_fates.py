@@ -8,7 +8,7 @@ import pytest
 
 from config.shared.database import Clock
 from judging import queue
-from judging.models import Delivery, Job
+from judging.models import Job, LeaseToken
 from judging.queue import ClaimedJob, Report
 from judging.queue.blame import blamed_problems, recent_leases
 from judging.queue.reap import end_expired_leases
@@ -87,7 +87,7 @@ class Site:
 
     def check(self):
         for job in Job.objects.all():
-            leases = list(Delivery.objects.filter(job=job))
+            leases = list(LeaseToken.objects.filter(job=job))
             own = [lease for lease in leases if not lease.is_fallback]
             tries = Counter(lease.runner_id for lease in leases if lease.is_fallback)
             of_fleet = sum(count for runner, count in tries.items() if runner in self.members)
@@ -138,7 +138,7 @@ def test_a_job_that_kills_every_member_waits_for_its_own_pool_after_five(hall, c
     site = Site(hall, clock, 0, own=[], spares=[], has_fleet=True)
     site.play()
     site.check()
-    assert (site.states(), Delivery.objects.filter(job=site.deadly).count()) == ({"completed": TEAMS - 1, "queued": 1}, 5)
+    assert (site.states(), LeaseToken.objects.filter(job=site.deadly).count()) == ({"completed": TEAMS - 1, "queued": 1}, 5)
 
     site.habits[hall.runner("hall-1")] = "sound"
     site.play()

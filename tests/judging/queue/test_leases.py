@@ -14,7 +14,7 @@ from judging.errors import (
     VerdictMissing,
     VerdictTooLong,
 )
-from judging.models import Delivery, Problem, Result
+from judging.models import LeaseToken, Problem, Result
 from judging.queue import Nothing, Report
 from judging.rules.states import JobState
 from runners import registration
@@ -49,7 +49,7 @@ def test_a_killed_runners_job_is_attempt_one_of_the_same_job_under_a_new_token(h
 
     assert (second.row.id, second.row.attempt, second.row.deliveries) == (receipt.job, 1, 2)
     assert second.row.token != first.row.token
-    assert Delivery.objects.get(token=token_of(first)).ending == "expired"
+    assert LeaseToken.objects.get(token=token_of(first)).ending == "expired"
 
 
 @pytest.mark.parametrize(("past", "state"), [(595, "running"), (600, "queued"), (601, "queued")])

@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 
 from judging import queue
-from judging.models import Delivery, Job, LedgerRecord, Result, Submission, Ticket
+from judging.models import Job, LeaseToken, LedgerRecord, Result, Submission, Ticket
 from tests.support.queue import claimed, release, report
 
 pytestmark = pytest.mark.quick
@@ -22,7 +22,7 @@ def test_a_finished_job_leaves_after_its_time_and_its_result_and_source_stay(hal
 
     assert prune(hall, clock) == 1
     assert not Job.objects.exists()
-    assert not Delivery.objects.exists()
+    assert not LeaseToken.objects.exists()
     assert not Ticket.objects.exists()
     result = Result.objects.get()
     assert (result.submission_id, result.attempt, result.verdict) == (receipt.submission, 1, "Accepted")
@@ -44,7 +44,7 @@ def test_an_open_job_and_its_evidence_are_never_pruned(hall, box_1, clock):
     clock.forward(days=400)
 
     assert prune(hall, clock) == 0
-    assert Delivery.objects.count() == 1
+    assert LeaseToken.objects.count() == 1
 
 
 def test_the_finished_attempt_goes_and_the_open_one_of_the_same_submission_stays(hall, box_1, clock):

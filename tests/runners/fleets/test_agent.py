@@ -8,7 +8,7 @@ import pytest
 
 from config import launch
 from judging import queue
-from judging.models import Delivery
+from judging.models import LeaseToken
 from runners.models import Runner
 from tests.support import ledger
 from tests.support.channel import stored
@@ -53,7 +53,7 @@ def test_a_member_drains_by_default_reports_its_job_takes_no_other_and_signs_off
 
     assert member.wait(60) == 0
     assert (stored(first).result.verdict, stored(second).state) == ("Accepted", "queued")
-    assert Delivery.objects.count() == 1
+    assert LeaseToken.objects.count() == 1
     assert not fleet.row.members.exists()
     ledger.equal()
 
@@ -72,7 +72,7 @@ def test_a_fleet_at_zero_is_a_fallback(start, fleet, tmp_path, clock, transport)
     start("one", "--transport", transport, sandbox=True)
     until(lambda: stored(job).state == "completed", 120)
 
-    assert (stored(job).result.verdict, Delivery.objects.get().is_fallback, demand()) == ("Accepted", True, 0)
+    assert (stored(job).result.verdict, LeaseToken.objects.get().is_fallback, demand()) == ("Accepted", True, 0)
     ledger.equal()
 
 

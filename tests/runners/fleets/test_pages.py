@@ -8,7 +8,7 @@ from django.urls import reverse
 from contests.models import Activity
 from contests.pools import reservation, usage
 from judging import queue
-from judging.models import Delivery, Job, LedgerRecord
+from judging.models import Job, LeaseToken, LedgerRecord
 from runners.models import Pool, Runner
 from tests import factories
 from tests.support import ledger
@@ -122,12 +122,12 @@ def test_pages_still_open_and_name_the_member_after_it_was_forgotten(client, fle
         each.post("runner/leave")
 
     assert "pod-one (was in cloud)" in read(client, "admin:judging_job_change", sent.job)
-    for model in ("job", "delivery", "submission", "ledgerrecord"):
+    for model in ("job", "leasetoken", "submission", "ledgerrecord"):
         read(client, f"admin:judging_{model}_changelist")
     for record in LedgerRecord.objects.all():
         read(client, "admin:judging_ledgerrecord_change", record.pk)
     read(client, "admin:judging_submission_change", sent.submission)
-    read(client, "admin:judging_delivery_change", Delivery.objects.first().pk)
+    read(client, "admin:judging_leasetoken_change", LeaseToken.objects.first().pk)
     read(client, "health")
     assert "at zero" in read(client, "admin:runners_pool_change", Pool.objects.get().pk)
     assert Job.objects.get().state == "completed"

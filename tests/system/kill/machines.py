@@ -11,7 +11,7 @@ from django.db.models import Count
 
 from config import launch
 from judging import queue
-from judging.models import Delivery, Job, Result
+from judging.models import Job, LeaseToken, Result
 from runners.agent.sandbox.hierarchy import find_hierarchy
 from runners.models import Runner
 from tests.support import needs
@@ -68,7 +68,7 @@ def verdicts(*receipts):
 
 
 def most_failures_of_a_job():
-    failures = Delivery.objects.exclude(failure="").values("job").annotate(times=Count("*"))
+    failures = LeaseToken.objects.exclude(failure="").values("job").annotate(times=Count("*"))
     return max((each["times"] for each in failures), default=0)
 
 

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from judging import queue
-from judging.models import Delivery, Job, Result
+from judging.models import Job, LeaseToken, Result
 from runners.models import Runner
 from tests.support import needs
 from tests.support.alert_receiver import receiving
@@ -114,7 +114,7 @@ def test_a_member_that_is_broken_from_its_start_says_why_and_claims_nothing(less
     repair()
 
     assert verdicts(waiting) == ["Accepted"]
-    assert Delivery.objects.count() == 1
+    assert LeaseToken.objects.count() == 1
 
 
 def test_a_broken_compiler_withdraws_its_language_and_the_problems_that_need_it(lesson, machine):
@@ -182,7 +182,7 @@ def test_an_idle_member_ends_by_itself_but_not_during_a_job(lesson, machine):
 
     assert member.process.wait(150) == 0
     assert verdicts(slow) == ["Accepted"]
-    assert (Delivery.objects.count(), fleet.row.members.count()) == (1, 0)
+    assert (LeaseToken.objects.count(), fleet.row.members.count()) == (1, 0)
 
 
 @pytest.mark.timeout(600)

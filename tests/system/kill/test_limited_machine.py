@@ -5,7 +5,7 @@ import random
 
 import pytest
 
-from judging.models import Delivery
+from judging.models import LeaseToken
 from runners.models import Runner
 from tests import factories
 from tests.support.machines import alerts, send
@@ -74,7 +74,7 @@ def both(task):
 
 
 def has_judged_or_refused(limited, receipts):
-    ended = Delivery.objects.filter(job__in=[each.job for each in receipts]).exclude(ended_at=None)
+    ended = LeaseToken.objects.filter(job__in=[each.job for each in receipts]).exclude(ended_at=None)
     return ended.count() >= len(receipts) or limited.row.fault
 
 

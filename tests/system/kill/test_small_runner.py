@@ -3,7 +3,7 @@
 import pytest
 
 from judging import queue
-from judging.models import Delivery
+from judging.models import LeaseToken
 from tests.support import ledger
 from tests.support.judging import WITH_FOUR_CORES
 from tests.support.machines import alerts, send
@@ -82,7 +82,7 @@ def test_only_the_job_that_does_not_fit_waits_for_a_larger_runner(small, task, m
     large = sandboxed(machine, "large").start()
     queue.pause_runner(large.row.id, reason="The small one goes first.")
     too_large = send(task, source=holding(500))
-    until(Delivery.objects.exclude(needs_mib=None).exists)
+    until(LeaseToken.objects.exclude(needs_mib=None).exists)
 
     assert verdicts(send(task)) == ["Accepted"]
     queue.resume_runner(large.row.id)
@@ -93,4 +93,4 @@ def test_a_checker_that_does_not_fit_gives_no_verdict(small, lesson):
     task = lesson.add(SUM | {"output_validator/check.py": "kept = b'x' * (500 << 20)\nexit(42)"})
 
     assert verdicts(send(task, source="import os\nos.write(1, b'\\xff')")) == [NO_VERDICT]
-    assert Delivery.objects.get().needs_mib
+    assert LeaseToken.objects.get().needs_mib
