@@ -13,14 +13,14 @@ from judging.capacity.fleets import time_starts
 from judging.files import collect_unattached
 from judging.models.answers import forget_old_answers
 from judging.models.tokens import keep_tokens
+from judging.periodic.run import ENDING_LEASES, FINDING_ALERTS
 from judging.queue import close_if_drained, forget_gone, learn_abilities, verify, work_off
+from judging.queue.channel.process_outcome import process_left_over
+from judging.queue.lanes.idle import rest_lanes
 from judging.queue.missing_files import resume_found
-from judging.queue.pause_failing import pause_failing
-from judging.queue.periodic import ENDING_LEASES, FINDING_ALERTS
-from judging.queue.process_outcome import process_left_over
 from judging.queue.reap import Swept, end_expired_leases, take_back_orphans
-from judging.queue.rest_lanes import rest_lanes
-from judging.queue.unapproved_keys import forget_unapproved
+from judging.queue.runners.pause_failing import pause_failing
+from judging.queue.runners.unapproved_keys import forget_unapproved
 from judging.text import many
 from runners.authentication import drop_expired
 

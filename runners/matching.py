@@ -1,4 +1,4 @@
-"""PURE: whether a runner matches some work. judging/sql/matches.sql is the same rule in SQL."""
+"""PURE: whether a runner matches some work. judging/sql/matching/matches.sql is the same rule in SQL."""
 
 from collections.abc import Collection
 from typing import Protocol

@@ -112,7 +112,7 @@ class Pool(models.Model):
 IS_FLEET = Q(max_members__isnull=False)
 IS_UNWELL = Q(models.Func("fault", "product", "version", "max_members", function="judge_is_unwell", output_field=models.BooleanField()))
 ONE_OF_EACH_KIND = Q(InArray(models.F("id"), RawSQL("ARRAY(SELECT id FROM judge_kinds())", [])))
-"""Of the approved runners. judging/sql/set_kind.sql says what one shares with the others of its kind."""
+"""Of the approved runners. judging/sql/runners/set_kind.sql says what one shares with the others of its kind."""
 
 
 class Runner(models.Model):
@@ -164,7 +164,7 @@ class Runner(models.Model):
     missing_languages = ArrayField(models.TextField(), null=True, editable=False)
     features = ArrayField(models.TextField(), null=True, editable=False)
     fleet = models.ForeignKey("self", on_delete=models.CASCADE, null=True, editable=False, related_name="members")
-    # Without a CHECK, which each report would compile anew. `judging/queue/fleets.py` checks the size.
+    # Without a CHECK, which each report would compile anew. `judging/queue/runners/fleets.py` checks the size.
     max_members = models.IntegerField(null=True, editable=False)
     joined_at = models.DateTimeField(null=True, editable=False)
     member_due_at = models.DateTimeField(null=True, editable=False)
@@ -285,7 +285,7 @@ class Runner(models.Model):
 
     @property
     def why_unwell(self) -> str:
-        """Return why it gets no job at all, or nothing. judging/sql/is_unwell.sql is the same rule in SQL."""
+        """Return why it gets no job at all, or nothing. judging/sql/runners/is_unwell.sql is the same rule in SQL."""
         if self.is_too_old:
             return f"Its release, {self.version or 'unknown'}, is too old for this server: upgrade it to {OLDEST} or newer."
         return self.fault

@@ -4,7 +4,7 @@ from runners.agent import PRODUCT
 from runners.agent.versions import numbers_of
 
 OLDEST = "0.11.0"
-"""Raise it whenever a release corrects a verdict of the runner, here and in judging/sql/is_unwell.sql."""
+"""Raise it whenever a release corrects a verdict of the runner, here and in judging/sql/runners/is_unwell.sql."""
 
 
 def is_too_old(product: str, version: str) -> bool:

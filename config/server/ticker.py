@@ -16,7 +16,7 @@ def loops(sweep: str = "judging.queue.sweep_if_due") -> list[Loop]:
     period = timedelta(seconds=settings.TICKER_SECONDS)
     return [
         Loop("sweep", settings.TICKER_SECONDS, lambda: run_verb(sweep, period)),
-        Loop("upkeep", 60, lambda: run_verb("judging.queue.periodic.run_periodic", Every.MINUTE)),
+        Loop("upkeep", 60, lambda: run_verb("judging.periodic.run.run_periodic", Every.MINUTE)),
     ]
 
 

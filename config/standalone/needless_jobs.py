@@ -11,7 +11,7 @@ from judging.errors import StorageBusy, StorageUnavailable
 from judging.ledger.audit import Scope, newest_mark
 from judging.ledger.audit.unique_ids import guards
 from judging.models import AuditScope, Installation
-from judging.queue.step_runs import failing_steps
+from judging.periodic.step_runs import failing_steps
 from judging.transactions import one_read
 
 LATELY = timedelta(seconds=30)

@@ -35,7 +35,7 @@ from judging.api.permissions import IsOperatorOfSite
 from judging.api.strict import ActSerializer
 from judging.capacity.stranding import stranded_by
 from judging.errors import NotAllowed
-from judging.queue.runner_locks import runners_lock
+from judging.queue.runners.locks import runners_lock
 from judging.text import many
 from runners.pool_names import new_pool_warnings
 from runners.registration import clean_tags

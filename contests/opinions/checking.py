@@ -15,7 +15,7 @@ from contests.submissions.details import tests_of
 from judging.errors import RunnerNotApproved, StorageUnavailable
 from judging.json_documents import read_object
 from judging.models import PromiseState, Result, VerificationItem
-from judging.queue.runner_locks import is_approved
+from judging.queue.runners.locks import is_approved
 from judging.transactions import one_transaction
 from judging.verification.expected import has_demands, not_kept
 from runners.agent.rules.near_limit import OVER_A_LIMIT, is_near_limit

@@ -5,7 +5,7 @@ from contests.opinions.alerts import alerts_of_opinions, doubted_runners
 from contests.opinions.wrong_runners import pause_wrong_runners
 from judging.alerts.kinds import ALERTS
 from judging.capacity.spare_runners import DISTRUSTED
-from judging.queue.reap import Swept
+from judging.periodic.swept import Swept
 
 ALERTS.add(alerts_of_opinions)
 DISTRUSTED.add(doubted_runners)

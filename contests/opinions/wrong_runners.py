@@ -12,8 +12,8 @@ from contests.models.opinions import Finding
 from contests.opinions.faults import REMEMBERED, accusations, lone_results, take_back_opinions
 from judging import queue, rejudging
 from judging.models import Job, LeaseToken
-from judging.queue.pause_failing import can_be_spared
-from judging.queue.runner_locks import runners_lock
+from judging.queue.runners.locks import runners_lock
+from judging.queue.runners.pause_failing import can_be_spared
 from judging.rules.blame import SEVERAL
 from judging.rules.states import JobState
 from runners.models import Runner, RunnerState

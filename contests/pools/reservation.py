@@ -13,10 +13,10 @@ from contests.models import Activity, Reservation, ReservedRunner
 from contests.pools.routing import retag_activity
 from contests.pools.usage import use
 from judging.errors import MalformedRequest, NotFound
-from judging.queue.fallbacks import fallback_names, name_fallback
-from judging.queue.loans import return_loans
-from judging.queue.runner_locks import runners_lock
-from judging.queue.runners import retag_runners
+from judging.queue.runners.fallbacks import fallback_names, name_fallback
+from judging.queue.runners.loans import return_loans
+from judging.queue.runners.locks import runners_lock
+from judging.queue.runners.operations import retag_runners
 from runners.models import Loan, Pool, Runner, RunnerState, pools_of
 from runners.registration import clean_tags
 

@@ -23,7 +23,7 @@ from judging.json_documents import read_object
 from judging.models import Hold, Lane, Problem, ProblemVersion, VerificationState
 from judging.notify import announce
 from judging.notify.events import Everyone
-from judging.queue.runner_locks import runners_lock
+from judging.queue.runners.locks import runners_lock
 from judging.senders import after_senders
 from runners.agent.rules.limits import FACTORS
 from runners.models import pools_of

@@ -12,8 +12,8 @@ from contests.models import Activity, Reservation, ReservedRunner, Round
 from judging.errors import MalformedRequest
 from judging.models import Lane
 from judging.notify import Everyone, announce
-from judging.queue.runner_locks import lock_with_members, runners_lock
-from judging.queue.runners import retag_runners
+from judging.queue.runners.locks import lock_with_members, runners_lock
+from judging.queue.runners.operations import retag_runners
 from runners.models import DEFAULT_POOL, Loan, Pool, Runner, RunnerState
 from runners.registration import clean_tags, note_pools
 

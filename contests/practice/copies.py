@@ -29,7 +29,7 @@ from contests.schedule.contest_changes import FollowTimes
 from contests.schedule.prepare import free_slug
 from contests.schedule.store import create_contest, lock_contest
 from judging.models import Lane
-from judging.queue.batches import each_safely
+from judging.queue.background.batches import each_safely
 from judging.rules.states import Priority
 from judging.senders import after_senders
 from judging.text import cut

@@ -27,7 +27,7 @@ from judging.capacity.why_waiting import HOLDS
 from judging.errors import JobStateWrong
 from judging.models import Hold, Job
 from judging.models.facts import lacks_tests
-from judging.queue.batches import each_safely
+from judging.queue.background.batches import each_safely
 from judging.rules.states import OPEN, JobState, Priority
 from judging.transactions import one_read
 from judging.verification import NothingPromised, PackageUnfit, VerificationBusy

@@ -10,7 +10,7 @@ from config.shared.database import Clock
 from contests.runs.limits import LIMITS
 from judging import queue
 from judging.models import Job, Lane, Submission
-from judging.queue.batches import each_safely, ended
+from judging.queue.background.batches import each_safely, ended
 from judging.rules.states import JobState
 from judging.transactions import one_read
 from runners.agent.running import RUN_TYPE

@@ -34,7 +34,7 @@ from contests.visibility import counting_job, counting_result, queued_job, shows
 from judging.capacity.place_in_queue import MOST_AHEAD, Waiting, waiting_of
 from judging.capacity.why_waiting import WAITS_FOR, WaitsFor
 from judging.models import Job
-from judging.queue.tests_done import at_test
+from judging.queue.finished_tests import at_test
 from judging.rules.states import JobState
 from runners.agent.rules.verdicts import Verdict
 

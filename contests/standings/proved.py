@@ -69,7 +69,7 @@ class Proved:
     def counting_attempt(self, submission: str) -> JobRow | None:
         """Return the runners' attempt that counts: the newest with a verdict, else the newest that did not give way.
 
-        Results on hold are passed over. The product's own rule is judging/sql/counting.sql.
+        Results on hold are passed over. The product's own rule is judging/sql/queue/counting.sql.
         """
         jobs = [job for job in self.attempts[submission] if str(job.id) not in self.rows["hold"]]
         return max(jobs, key=lambda job: (_has_verdict(job), job.state not in GAVE_WAY, job.attempt), default=None)

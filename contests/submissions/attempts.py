@@ -14,7 +14,7 @@ from contests.submissions.details import Test, read_details
 from judging.errors import StorageUnavailable
 from judging.models import Attachment, Job, LeaseToken, RejudgingItem, Result, StoredFile
 from judging.models.counting import on_hold
-from judging.queue.tests_done import stored_runs
+from judging.queue.finished_tests import stored_runs
 from judging.rules.states import JobState
 
 _DELIVERY = LeaseToken.objects.filter(token=OuterRef("token")).order_by()

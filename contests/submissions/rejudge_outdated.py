@@ -21,8 +21,8 @@ from judging.errors import StorageUnavailable
 from judging.models import Job, Lane, Rejudging, RejudgingItem, Submission, Verification, present_version
 from judging.models.carried import IS_REJUDGED
 from judging.models.facts import lacks_tests
-from judging.queue.batches import each_safely
-from judging.queue.carry_over import at_replaced_version, carry_over_lane
+from judging.queue.background.batches import each_safely
+from judging.queue.background.carry_over import at_replaced_version, carry_over_lane
 from judging.rejudging.start import LIVE, ONE_AT_A_TIME
 from judging.rules.states import JobState
 from judging.transactions import joint_transaction, one_read

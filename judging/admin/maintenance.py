@@ -21,7 +21,7 @@ from judging.alerts.checks.old_runners import old_runners_warning
 from judging.capacity import queries
 from judging.errors import Refusal
 from judging.models import Installation, Job, Maintenance
-from judging.queue.periodic import run_periodic, swept_by
+from judging.periodic.run import run_periodic, swept_by
 from judging.text import listed, many
 
 MAINTAIN = "judging.maintain_installation"

@@ -14,7 +14,7 @@ from judging.alerts.current import kind_for
 from judging.alerts.kinds import Alert, kind_of
 from judging.alerts.periods import AWAY, without_numbers
 from judging.models import AlertPeriod
-from judging.queue.pool_history import RETAGGED, RunnersChange, change_in
+from judging.queue.runners.pool_history import RETAGGED, RunnersChange, change_in
 from judging.text import listed, many
 from runners.models import Pool
 

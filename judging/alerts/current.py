@@ -10,7 +10,7 @@ from judging.alerts.checks import clock, late_jobs, missing_files, old_runners, 
 from judging.alerts.kinds import ALERTS, Alert, FixPage, Kind, Source, kind_of, known_alerts, measured_again
 from judging.alerts.recent import Recent
 from judging.capacity.survey import Survey
-from judging.queue.step_runs import error_line
+from judging.periodic.step_runs import error_line
 from judging.transactions import one_read, require_database
 
 log = structlog.get_logger()

@@ -21,8 +21,8 @@ from judging.capacity.survey import Survey
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.files.presence import why_away
 from judging.models import Receiver
+from judging.periodic.run import FINDING_ALERTS, run_periodic, take_turn
 from judging.queue.missing_files import resume_found
-from judging.queue.periodic import FINDING_ALERTS, run_periodic, take_turn
 from judging.transactions import one_read, one_transaction
 
 log = structlog.get_logger()

@@ -19,9 +19,9 @@ from judging.errors import MalformedRequest, Refusal, StorageUnavailable, Unproc
 from judging.notify import Poll
 from judging.queue import Nothing
 from judging.queue.claim import waits_for
+from judging.queue.finished_tests import Run
 from judging.queue.missing_files import set_aside_if_missing
 from judging.queue.report import Reported, check_lease
-from judging.queue.tests_done import Run
 from judging.rules.states import JobState
 from judging.text import identifier
 

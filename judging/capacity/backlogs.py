@@ -20,7 +20,7 @@ TOO_LONG, BEARABLE, LONG_WAIT = 300, 180, 600
 SHORT_BURST = 40
 """Seconds. A queue that is younger raises no alert, however long it is."""
 FALLBACK_AFTER = 60
-"""Seconds, as in judging/sql/fallback_jobs.sql."""
+"""Seconds, as in judging/sql/fallbacks/fallback_jobs.sql."""
 FEWEST_VERDICTS = 3
 ARRIVALS_WITHIN = timedelta(minutes=3)
 MOST_OF_A_BURST = 3

@@ -1,4 +1,4 @@
-"""Tell operators whether the fallback of a pool takes some work. judging/sql/fallbacks_for.sql decides it."""
+"""Tell operators whether the fallback of a pool takes some work. judging/sql/fallbacks/fallbacks_for.sql decides it."""
 
 from collections import defaultdict
 from collections.abc import Iterable

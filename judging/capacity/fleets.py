@@ -16,8 +16,8 @@ from judging.capacity.queries import runner_groups
 from judging.capacity.runner_states import working
 from judging.capacity.waits import silence_limits
 from judging.models import Lane
-from judging.queue.fallbacks import fallback_names
-from judging.queue.members import MOST_REPLACED
+from judging.queue.runners.fallbacks import fallback_names
+from judging.queue.runners.members import MOST_REPLACED
 from judging.transactions import one_read, one_transaction
 from runners.models import IS_FLEET, Runner, pools_of
 

@@ -15,7 +15,7 @@ from judging.capacity.queries import RunnerGroup
 from judging.capacity.runner_states import present, status_of, working
 from judging.capacity.spare_runners import Offer, offer_for
 from judging.capacity.survey import Survey
-from judging.queue.runner_locks import runners_lock
+from judging.queue.runners.locks import runners_lock
 from judging.transactions import joint_transaction
 
 FORECASTS = StartupHook[Callable[[Collection[UUID]], Mapping[UUID, int]]]()

@@ -58,7 +58,7 @@ JOIN runners_runner u ON u.id = g.ids[1]::uuid ORDER BY u.name
 
 @dataclass(frozen=True, slots=True)
 class RunnerGroup:
-    """Runners of one kind (judging/sql/set_kind.sql) that are equally busy or silent, and have as many workers.
+    """Runners of one kind (judging/sql/runners/set_kind.sql) that are equally busy or silent, and have as many workers.
 
     `sample` is any one of them, as if read `with_contact`. The lists have one order. A fleet is alone in its group.
     """

@@ -22,8 +22,8 @@ from judging.capacity.survey import Survey
 from judging.capacity.waits import Work
 from judging.capacity.why_waiting import ABOUT_RUNNERS, language_title
 from judging.models import LeaseToken, Result
-from judging.queue.blame import blamed_runners, recent_leases
-from judging.queue.pause_failing import held_back_runners
+from judging.queue.runners.blame import blamed_runners, recent_leases
+from judging.queue.runners.pause_failing import held_back_runners
 from judging.rules.states import OPEN
 from judging.text import listed, many
 from runners.models import Pool

@@ -14,8 +14,8 @@ from judging.capacity.runner_states import helpers_in, ready_helpers
 from judging.capacity.waits import waiting_work
 from judging.capacity.why_waiting import Obstacle, language_title
 from judging.models import Lane
-from judging.queue.fallbacks import fallback_names
-from judging.queue.runner_locks import runners_lock
+from judging.queue.runners.fallbacks import fallback_names
+from judging.queue.runners.locks import runners_lock
 from judging.text import listed
 from judging.transactions import joint_transaction
 

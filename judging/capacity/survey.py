@@ -12,7 +12,7 @@ from judging.capacity import queries, waits
 from judging.capacity.backlogs import Backlog, backlogs
 from judging.capacity.coverage import PATIENT_LANES, Covers, ExpectedWork, Sample, covers_of, expected_work, samples_of
 from judging.models import Incident, Installation, Job, LeaseToken
-from judging.queue.fallbacks import fallback_names
+from judging.queue.runners.fallbacks import fallback_names
 
 T = TypeVar("T")
 

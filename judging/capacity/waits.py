@@ -1,4 +1,4 @@
-"""Why waiting work is not being judged: the answer of judging/sql/obstacles.sql, with the runners that it is about."""
+"""Why waiting work is not being judged: the answer of judging/sql/matching/obstacles.sql, with the runners that it is about."""
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -223,7 +223,7 @@ def _kind(found: list[Heap]) -> Kind:
 
 
 def waits_of(jobs: Iterable[Job]) -> dict[UUID, Wait]:
-    """Return why each queued one of these jobs waits, as judging/sql/obstacles_of.sql decides it. The jobs come with their thread."""
+    """Return why each queued one of these jobs waits, as obstacles_of.sql decides it. The jobs come with their thread."""
     queued = [job for job in jobs if job.state == JobState.QUEUED]
     if not queued:
         return {}

@@ -1,4 +1,4 @@
-"""PURE: the causes of a wait, and words for them that an operator can act on. judging/sql/obstacles.sql decides which hold."""
+"""PURE: the causes of a wait, and words for them that an operator can act on. judging/sql/matching/obstacles.sql decides which hold."""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass

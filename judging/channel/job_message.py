@@ -14,7 +14,7 @@ from judging.files.images.manifest import digest_of
 from judging.models import Lane, ProblemVersion, StoredFile, SubmissionFile
 from judging.queue import ClaimedJob
 from judging.queue.missing_files import open_sent_file
-from judging.queue.runner_locks import runners_lock
+from judging.queue.runners.locks import runners_lock
 from judging.text import instant
 from runners.channel_keys import slug_of
 from runners.models import Pool, Runner

@@ -10,7 +10,7 @@ from judging import queue
 from judging.models import Job, LeaseToken, LedgerRecord
 from judging.notify import Concerns, announce
 from judging.queue import Answer
-from judging.queue.channel_run import answer_of
+from judging.queue.channel.run import answer_of
 from judging.queue.lock import lock_job
 from judging.rules.states import JobState, RecordType
 from judging.transactions import one_transaction

@@ -1,4 +1,4 @@
-"""Find the attempt that counts for a submission. The rule is written once, in `judging/sql/counting.sql`; ask it through `Counting`."""
+"""Find the attempt that counts for a submission. The rule is written once, in `counting.sql`; ask it through `Counting`."""
 
 from dataclasses import dataclass
 from typing import Any

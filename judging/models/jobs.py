@@ -236,7 +236,7 @@ class LeaseToken(models.Model):
 
     `runner` has no constraint in the database: a forgotten runner's history stays. Nor has `job`: it would cost every
     claim a look, and the audit of everything compares each delivery with the ledger. judging/rules/failures.py decides `failure`.
-    `tests_done`, `tests`, `tested_at` and `runs` follow from no record (judging/queue/tests_done.py). Giving way sets `tested_at` too.
+    `tests_done`, `tests`, `tested_at` and `runs` follow from no record (judging/queue/finished_tests.py). Giving way sets `tested_at` too.
     Nor do `is_fallback` and `fallback_fleet`, because the ledger knows no pools, nor the three columns about a missing file.
     """
 

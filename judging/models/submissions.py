@@ -44,7 +44,7 @@ class Lane(models.Model):
     pools = ArrayField(models.CharField(max_length=64))
     config = models.TextField(blank=True, default="")
     config_salt = models.CharField(max_length=32, blank=True, default="", db_default="", editable=False)
-    """Of the ledger's digest of a judge's own settings. Only a trigger writes it (judging/sql/record_configuration.sql)."""
+    """Of the ledger's digest of a judge's own settings. Only a trigger writes it (judging/sql/records/record_configuration.sql)."""
     version = models.ForeignKey(ProblemVersion, on_delete=models.PROTECT, null=True, blank=True, related_name="+")
     priority = models.PositiveSmallIntegerField(choices=PRIORITIES, default=Priority.CONTEST)
     paused_at = models.DateTimeField(null=True, blank=True, editable=False)
@@ -76,7 +76,7 @@ class Thread(models.Model):
 
     `n`, `tail` and `last_at` are the ledger's: the last record's number, hash and time. The head columns
     follow from the open jobs and are kept by the one writer; a claim reads nothing else to choose. What a row must be is
-    the table's constraint `thread_holds`. A trigger keeps `head_needs` while the thread is claimable (judging/sql/keep_needs.sql).
+    the table's constraint `thread_holds`. A trigger keeps `head_needs` while the thread is claimable (judging/sql/queue/keep_needs.sql).
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)

@@ -52,38 +52,38 @@ The clock
   restore                 bring pruned jobs back from the ledger
 """
 
+from judging.periodic.run import sweep, sweep_if_due
+from judging.periodic.swept import Swept
 from judging.queue.attach import attach, attach_stored, attach_to_runner
+from judging.queue.background.carry_over import carry_over
+from judging.queue.background.lend_priority import lend_priority
+from judging.queue.background.rejudgings import work_off
+from judging.queue.background.verifications import end_cancelled, verify
 from judging.queue.cancel import cancel
-from judging.queue.carry_over import carry_over
-from judging.queue.channel_key import add_channel_runner, renew_channel_key, replace_channel_key
-from judging.queue.channel_run import Answer, Silence, abandon, beat, fail, finish, lose, start, take_up
+from judging.queue.channel.process_outcome import process
+from judging.queue.channel.run import Answer, Silence, abandon, beat, fail, finish, lose, start, take_up
 from judging.queue.claim import ClaimedJob, Nothing, claim, claim_on_channel, undo_delivery
 from judging.queue.delete import delete_submission, delete_work_of
-from judging.queue.erase import erase_content, erase_whole
-from judging.queue.fallbacks import name_fallback
-from judging.queue.fleet_abilities import learn_abilities
-from judging.queue.fleets import add_fleet, replace_fleet_token, resize_fleet
+from judging.queue.finished_tests import note_tests
+from judging.queue.give_back import give_back
 from judging.queue.give_way import give_way
-from judging.queue.hold import amend, end_hold, keep_hold
-from judging.queue.lend_priority import lend_priority
-from judging.queue.maintenance import close_if_drained, switch_external, switch_maintenance
-from judging.queue.members import forget_gone, join, leave
-from judging.queue.periodic import sweep, sweep_if_due
+from judging.queue.lanes.hold import amend, end_hold, keep_hold
+from judging.queue.lanes.maintenance import close_if_drained, switch_external, switch_maintenance
+from judging.queue.lanes.routing import announce_work_of, pause, reroute, resume
 from judging.queue.prioritise import prioritise
-from judging.queue.process_outcome import process
-from judging.queue.prune import delete_evidence, prune
-from judging.queue.reap import Swept
 from judging.queue.rejudge import rejudge
 from judging.queue.release import release
 from judging.queue.renew import Lease, progress, renew
 from judging.queue.report import Report, Reported, report
-from judging.queue.requeue import give_back
-from judging.queue.reroute import announce_work_of, pause, reroute, resume
-from judging.queue.restore import restore
-from judging.queue.run_rejudgings import work_off
-from judging.queue.run_verifications import end_cancelled, verify
-from judging.queue.runners import approve, describe_machine, forget, pause_runner, resume_runner, retag, revoke
+from judging.queue.retention.erase import erase_content, erase_whole
+from judging.queue.retention.prune import delete_evidence, prune
+from judging.queue.retention.restore import restore
+from judging.queue.runners.channel_key import add_channel_runner, renew_channel_key, replace_channel_key
+from judging.queue.runners.fallbacks import name_fallback
+from judging.queue.runners.fleet_abilities import learn_abilities
+from judging.queue.runners.fleets import add_fleet, replace_fleet_token, resize_fleet
+from judging.queue.runners.members import forget_gone, join, leave
+from judging.queue.runners.operations import approve, describe_machine, forget, pause_runner, resume_runner, retag, revoke
 from judging.queue.sending_limits import require_allowance
 from judging.queue.submit import NewSubmission, Receipt, SourceFile, known_key, sent_before, submit
-from judging.queue.tests_done import note_tests
 from judging.queue.void import void

@@ -17,8 +17,8 @@ from judging.errors import NotFound, StorageUnavailable
 from judging.files.blobs import is_whole, open_checked
 from judging.files.presence import open_for_runner, this_server, wait_if_away, why_away
 from judging.models import Job, Lane, LeaseToken, StoredFile, Thread
+from judging.queue.lanes.routing import announce_work_of
 from judging.queue.lock import lock_job
-from judging.queue.reroute import announce_work_of
 from judging.rules.failures import LOST_FILE
 from judging.rules.states import Cause, JobState, RecordType
 from judging.transactions import one_read, one_transaction
@@ -103,7 +103,7 @@ def _resume(job: UUID) -> None:
     with one_transaction():
         locked = lock_job(job)
         misses().filter(job=job).update(missed_at=None)
-        # This makes the trigger compute the needs again (judging/sql/keep_needs.sql).
+        # This makes the trigger compute the needs again (judging/sql/queue/keep_needs.sql).
         Thread.objects.filter(id=locked.thread.id).update(head=F("head"))
         announce_work_of(Lane.objects.filter(id=locked.jobs[job].lane))
 

@@ -10,7 +10,8 @@ from django.conf import settings
 from django.db import connection
 
 from judging.models import Job, Lane, LeaseToken
-from judging.queue.batches import note_failure
+from judging.periodic.step_runs import note_failure
+from judging.periodic.swept import Swept
 from judging.queue.fallback_leases import return_from_fallback
 from judging.queue.lock import LockedThread, is_of_fallback, lock_free_jobs, write_all
 from judging.queue.long_jobs import gives_way
@@ -18,7 +19,6 @@ from judging.rules.failures import OUT_OF_TIME, OVER_LIMIT
 from judging.rules.job import JobRow
 from judging.rules.limits import Overdue, overdue
 from judging.rules.states import Cause, JobState, RecordType
-from judging.text import many
 from judging.transactions import one_read, one_transaction, require_database
 from runners.models import Runner, RunnerState
 
@@ -32,53 +32,6 @@ class Ended:
     before: JobRow
     left: JobState
     orphaned: bool = False
-
-
-@dataclass(slots=True)
-class Swept:
-    """The work of one sweep, counted. `bad` counts rows that raised an error; they never stop the sweep."""
-
-    returned: int = 0
-    given_up: int = 0
-    lapsed: int = 0
-    orphaned: int = 0
-    processed: int = 0
-    idle_lanes: int = 0
-    rejudged: int = 0
-    verified: int = 0
-    paused: int = 0
-    bad: int = 0
-
-    def count(self, ended: Iterable[Ended]) -> None:
-        """Count what is committed, and log it."""
-        for one in ended:
-            if one.orphaned:
-                self.orphaned += 1
-                continue
-            self.lapsed += 1
-            self.given_up += one.left is JobState.FAILED
-            self.returned += one.left is JobState.QUEUED
-            log.info("lease_expired", job=str(one.before.id), runner=str(one.before.runner), left=str(one.left))
-
-    def __str__(self) -> str:
-        """Return the counts that are not 0, for a terminal. Lanes that were marked idle change nothing for anybody."""
-        counts = [
-            (self.lapsed, "lease", "expired"),
-            (self.returned, "job", "returned to the queue"),
-            (self.given_up, "job", "given up"),
-            (self.orphaned, "job", "taken from revoked runners"),
-            (self.processed, "result", "of the channel read"),
-            (self.rejudged, "attempt", "of rejudgings opened or ended"),
-            (self.verified, "jury solution", "queued"),
-            (self.paused, "failing runner", "paused"),
-            (self.bad, "row", "failed"),
-        ]
-        return ", ".join(f"{many(count, thing)} {event}" for count, thing, event in counts if count)
-
-    @property
-    def summary(self) -> str:
-        """Return what the operators' pages say of it: the counts that are not 0."""
-        return str(self) or "nothing to do"
 
 
 TOGETHER = 10
@@ -184,7 +137,7 @@ def _end_in_batches(jobs: Sequence[UUID], end_lease: EndLease) -> Swept:
             for job in batch:
                 _retry_alone(swept, job, end_lease)
         else:
-            swept.count(ended)
+            _count(swept, ended)
         time.sleep((time.perf_counter() - began) * REST)
     return swept
 
@@ -203,10 +156,22 @@ def _end_batch(jobs: Sequence[UUID], end_lease: EndLease) -> list[Ended]:
     return ended
 
 
+def _count(swept: Swept, ended: Iterable[Ended]) -> None:
+    """Count what is committed, and log it."""
+    for one in ended:
+        if one.orphaned:
+            swept.orphaned += 1
+            continue
+        swept.lapsed += 1
+        swept.given_up += one.left is JobState.FAILED
+        swept.returned += one.left is JobState.QUEUED
+        log.info("lease_expired", job=str(one.before.id), runner=str(one.before.runner), left=str(one.left))
+
+
 def _retry_alone(swept: Swept, job: UUID, end_lease: EndLease) -> None:
     """A bad row is logged and left."""
     try:
-        swept.count(_end_batch([job], end_lease))
+        _count(swept, _end_batch([job], end_lease))
     except Exception as error:
         swept.bad += 1
         log.exception("sweep_failed", job=str(job))

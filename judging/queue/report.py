@@ -14,11 +14,10 @@ from judging import files as stored_files
 from judging.errors import LeaseMalformed, LeaseStale, Refusal, VerdictMissing, VerdictTooLong
 from judging.ledger.records import documents_digest
 from judging.ledger.salts import new_salt, public_documents
-from judging.models import Result
+from judging.models import LeaseToken, Result
 from judging.notify import Judged, announce
 from judging.queue.attach import attach_held
 from judging.queue.fallback_leases import return_from_fallback
-from judging.queue.larger_runner import ask_for_larger_runner
 from judging.queue.lock import LockedThread, is_of_fallback
 from judging.queue.public_reasons import public_reason
 from judging.queue.refusals import lock_by_lease
@@ -30,7 +29,11 @@ from judging.text import cut, storable
 from judging.transactions import one_read
 from runners.agent.rules.verdicts import known_verdict
 from runners.keys import new_id
+from runners.models import Runner
 
+LARGEST_MARGIN_MIB = 128
+
+_LEAST_ROOM = "SELECT judge_least_room(%s, judge_needs(%s))"
 _RESULT_FIELDS = Result._meta.concrete_fields
 _INSERT_RESULT = f"""
 INSERT INTO judging_result ({", ".join(str(field.column) for field in _RESULT_FIELDS)})
@@ -177,7 +180,7 @@ def _take_failure(locked: LockedThread, row: JobRow, report: Report) -> Reported
     if report.room_mib is None:
         is_final = _is_final(row, report)
     else:
-        has_larger = ask_for_larger_runner(row, room_mib=report.room_mib)
+        has_larger = _ask_for_larger_runner(row, room_mib=report.room_mib)
         is_final = not has_larger or row.deliveries >= row.cap
         report = replace(report, unjudgeable=True, failure_reason=reason)
     reason = report.public_reason or reason
@@ -206,6 +209,24 @@ def _is_final(row: JobRow, report: Report) -> bool:
     with connection.cursor() as cursor:
         cursor.execute(_HAS_UNTRIED_VERSION, values)
         return not cursor.fetchone()[0]
+
+
+def _ask_for_larger_runner(row: JobRow, *, room_mib: int) -> bool:
+    """Note on the held lease how much room the job needs. Return True if a runner has that much.
+
+    The job's thread must be locked. judging/sql/needs.sql reads the note.
+    """
+    leases = LeaseToken.objects.filter(job=row.id)
+    if leases.exclude(needs_mib=None).exists():
+        # A crowded runner reports less than it declares. It gets one more try, and not all of them.
+        declared = Runner.objects.filter(id=str(row.runner)).values_list("room_mib", flat=True).first()
+        room_mib = max(room_mib, declared or 0)
+    # Equal machines differ a little, and must not each take one of the job's leases.
+    margin = min(room_mib // 10 + 1, LARGEST_MARGIN_MIB)
+    leases.filter(fence=row.fence).update(needs_mib=room_mib + margin)
+    with connection.cursor() as cursor:
+        cursor.execute(_LEAST_ROOM, [row.lane, row.id])
+        return bool(cursor.fetchone()[0])
 
 
 def _end_job(locked: LockedThread, row: JobRow, report: Report, *, verdict: str, reason: str | None) -> Reported:

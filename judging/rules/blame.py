@@ -9,7 +9,7 @@ from uuid import UUID
 from judging.rules.failures import LEASE_RAN_OUT
 
 SEVERAL = 3
-"""judging/sql/held_back.sql repeats this number."""
+"""judging/sql/matching/held_back.sql repeats this number."""
 ONE_IN = 5
 WITNESSES = 5
 """So many verdicts on other programs show that a problem can be judged."""

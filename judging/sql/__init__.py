@@ -36,6 +36,11 @@ FROM pg_proc p WHERE p.pronamespace = current_schema()::regnamespace AND starts_
 """
 
 
+def files_in(folder: Path) -> list[Path]:
+    """Return the SQL files below a folder, in the order of their names. Subfolders do not change the order."""
+    return sorted(folder.rglob("*.sql"), key=lambda file: file.name)
+
+
 def install(folder: Path = FOLDER, *, using: str = "default") -> None:
     """Create every function and trigger of a folder, or replace it.
 
@@ -49,7 +54,7 @@ def install(folder: Path = FOLDER, *, using: str = "default") -> None:
         path = cursor.fetchone()[0]
         # The first migration installs them too, before some of the columns that they read exist.
         cursor.execute("SET LOCAL check_function_bodies = off")
-        texts = [file.read_text() for file in sorted(folder.glob("*.sql"))]
+        texts = [file.read_text() for file in files_in(folder)]
         for text in texts:
             _create(cursor, text, using=using)
         _drop_others(cursor, texts)
@@ -62,7 +67,7 @@ def follow_tables(folder: Path, *, table: str, using: str, sequences: tuple[str,
         _install_if_changed(folder, using=using)
         return
     with connections[using].cursor() as cursor:
-        for file in folder.glob("*.sql"):
+        for file in files_in(folder):
             for name in _NAME.findall(file.read_text()):
                 cursor.execute(f"DROP FUNCTION IF EXISTS {name} CASCADE")
         for name in sequences:
@@ -74,7 +79,7 @@ def _install_if_changed(folder: Path, *, using: str) -> None:
 
     So a comment on the first function says which files were installed, and what they made.
     """
-    files = "".join(file.read_text() for file in sorted(folder.glob("*.sql")))
+    files = "".join(file.read_text() for file in files_in(folder))
     first = _NAME.findall(files)[0]
     with connections[using].cursor() as cursor:
 
@@ -130,7 +135,7 @@ def altered_in(cursor: CursorWrapper | Cursor) -> Iterator[tuple[str, str, str]]
     """As `altered`, on any connection."""
     cursor.execute(_IN_FORCE)
     found = {(kind, name): text for kind, name, text in cursor.fetchall()}
-    for text in [file.read_text() for folder in FOLDERS for file in sorted(folder.glob("*.sql"))]:
+    for text in [file.read_text() for folder in FOLDERS for file in files_in(folder)]:
         for name in set(_NAME.findall(text)) - {CLOCK}:
             if (body := found.get(("function", name))) is None or body not in text:
                 yield "function", name, "missing" if body is None else "another text"

@@ -16,7 +16,7 @@ from judging.capacity.coverage import expected_work
 from judging.capacity.machines import unequal_to_fallback
 from judging.capacity.needs import Needs
 from judging.capacity.survey import Survey
-from judging.queue.fallbacks import fallback_names, name_fallback
+from judging.queue.runners.fallbacks import fallback_names, name_fallback
 from runners.admin.pool_choice import MOST_POOLS, only_the_first, pool_choices
 from runners.admin.stranding import RunnersLockMixin
 from runners.models import Pool, Runner, RunnerState, serves

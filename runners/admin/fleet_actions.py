@@ -13,7 +13,7 @@ from config.shared.admin.decorators import dialog_action
 from config.shared.admin.forms import NoteForm
 from config.shared.admin.options import BaseAdmin
 from judging import queue
-from judging.queue.fleets import LARGEST_SIZE, OLD_TOKEN_LASTS, USUAL_SIZE
+from judging.queue.runners.fleets import LARGEST_SIZE, OLD_TOKEN_LASTS, USUAL_SIZE
 from judging.text import many
 from runners.admin.forms import RunnerNameMixin
 from runners.admin.pool_choice import PoolChoiceMixin

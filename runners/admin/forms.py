@@ -22,7 +22,7 @@ from judging.errors import FleetDecides, Refusal
 from judging.files.images import IMAGE_TYPE
 from judging.markup import pieces
 from judging.models import Job
-from judging.queue.runners import FLEET_IS_PAUSED, end_keys, pause_runners, retag_runners, take_back_revoked
+from judging.queue.runners.operations import FLEET_IS_PAUSED, end_keys, pause_runners, retag_runners, take_back_revoked
 from judging.rules.states import JobState
 from judging.text import listed, many
 from runners.admin.pool_choice import PoolChoiceMixin, RetagMixin

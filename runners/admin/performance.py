@@ -31,7 +31,7 @@ GROUP BY r.id
 
 @dataclass(frozen=True, slots=True)
 class Performance:
-    """`failed` of its last `leases` brought no verdict, the `expired` ones among them. judging/queue/blame.py says whose fault that was.
+    """`failed` of its last `leases` brought no verdict, the `expired` ones among them. `blame.py` says whose fault that was.
 
     `seconds` is the mean time to a report. `speed` is a share of the fastest connected runner's.
     """

@@ -25,8 +25,8 @@ from judging.capacity.runner_states import working
 from judging.capacity.spare_runners import MOST_PROPOSED
 from judging.capacity.survey import Survey
 from judging.models import Result
-from judging.queue.loans import return_loans
-from judging.queue.runners import retag_runners
+from judging.queue.runners.loans import return_loans
+from judging.queue.runners.operations import retag_runners
 from judging.text import identifier, listed
 from runners.admin.pool_choice import only_the_first, pool_names, runner_choices
 from runners.admin.stranding import LOOK_AHEAD, RunnersLockMixin, StrandingMixin

@@ -31,8 +31,8 @@ from judging.capacity.survey import Survey
 from judging.capacity.why_waiting import URGENT
 from judging.errors import Refusal
 from judging.models import Job
-from judging.queue.runner_locks import runners_lock
-from judging.queue.runners import resume_runners
+from judging.queue.runners.locks import runners_lock
+from judging.queue.runners.operations import resume_runners
 from judging.rules.states import JobState
 from judging.text import listed, many
 from runners.admin.fallback import FallbackForm, outlook_of

@@ -11,7 +11,7 @@ from config.shared.admin.decorators import dialog_action
 from config.shared.admin.options import BaseAdmin
 from config.shared.signing import actor
 from judging import queue
-from judging.queue.channel_key import take_back_from_channel
+from judging.queue.runners.channel_key import take_back_from_channel
 from runners.admin.forms import AddChannelRunnerForm, ChannelKeyForm
 from runners.models import Runner, RunnerState
 

@@ -27,8 +27,8 @@ from judging.errors import Refusal
 from judging.files.file_responses import saved
 from judging.markup.json_preview import document
 from judging.models import Job, LeaseToken, RunnerAttachment
-from judging.queue.blame import blamed_runners, recent_leases
-from judging.queue.runners import end_keys, pause_runners, resume_runners, retag_runners, take_back_revoked
+from judging.queue.runners.blame import blamed_runners, recent_leases
+from judging.queue.runners.operations import end_keys, pause_runners, resume_runners, retag_runners, take_back_revoked
 from judging.rules.states import JobState
 from judging.text import listed, many
 from runners.admin import forms

@@ -10,7 +10,7 @@ from judging.capacity.coverage import SOON
 from judging.capacity.needs import left_short_by
 from judging.capacity.stranding import stranded_by
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
-from judging.queue.runner_locks import runners_lock
+from judging.queue.runners.locks import runners_lock
 
 LOOK_AHEAD = timedelta(weeks=1)
 """Runners are often borrowed days before their contest."""

@@ -14,7 +14,7 @@ from config.shared.signing import actor
 from judging.admin.jobs import JobAdmin  # noqa: F401 - it must be registered before its extension
 from judging.errors import JobStateWrong, StorageBusy, StorageUnavailable
 from judging.models import Job
-from judging.queue.runners import pause_runner, take_back
+from judging.queue.runners.operations import pause_runner, take_back
 from judging.rules.states import Cause, JobState
 from runners.admin.stranding import StrandingMixin
 

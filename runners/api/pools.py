@@ -25,9 +25,9 @@ from judging.capacity.pools import pool_states
 from judging.capacity.stranding import stranded_by
 from judging.capacity.survey import Survey
 from judging.errors import MalformedRequest, NotAllowed, NotFound
-from judging.queue.fallbacks import name_fallback
-from judging.queue.runner_locks import runners_lock
-from judging.queue.runners import retag_runners
+from judging.queue.runners.fallbacks import name_fallback
+from judging.queue.runners.locks import runners_lock
+from judging.queue.runners.operations import retag_runners
 from runners.admin.fallback import fallback_named
 from runners.admin.pool_members import MOST_RUNNERS
 from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState, pools_of

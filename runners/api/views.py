@@ -21,8 +21,8 @@ from judging.api.strict import ActSerializer, FinalActSerializer, Paged
 from judging.capacity.queries import with_contact
 from judging.capacity.stranding import stranded_by
 from judging.errors import Refusal
-from judging.queue.runner_locks import runners_lock
-from judging.queue.runners import end_keys, take_back_revoked
+from judging.queue.runners.locks import runners_lock
+from judging.queue.runners.operations import end_keys, take_back_revoked
 from runners import registration
 from runners.api.serializers import (
     NewTagsSerializer,

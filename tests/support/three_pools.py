@@ -6,7 +6,7 @@ from itertools import cycle
 from config.shared.database import database_now
 from contests.pools.routing import assign
 from judging import queue
-from judging.queue.fallbacks import fallback_names
+from judging.queue.runners.fallbacks import fallback_names
 from runners.models import Runner, RunnerState
 from tests import factories
 from tests.support.queue import report

@@ -10,7 +10,7 @@ from contests.admin.problems.rows import rows_of
 from contests.models import ContestOptions
 from contests.standings.compute import Scoring
 from judging.models import Job
-from judging.queue.periodic import sweep
+from judging.periodic.run import sweep
 from tests.support.channel import serving
 from tests.support.dropping import drop_from_page
 from tests.support.own_runner import OwnRunner

@@ -13,7 +13,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from judging import queue
 from judging.models import Job, Maintenance, Problem
 from judging.queue import ClaimedJob, Report, SourceFile
-from judging.queue.process_outcome import process
+from judging.queue.channel.process_outcome import process
 from judging.queue.report import check_lease
 from judging.rules.states import Priority
 from runners import registration

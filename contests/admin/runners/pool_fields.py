@@ -20,7 +20,7 @@ from contests.pools import routing
 from judging.capacity import queries
 from judging.capacity.why_waiting import Squad, strength
 from judging.models import Lane
-from judging.queue.runner_locks import runners_lock
+from judging.queue.runners.locks import runners_lock
 from judging.text import many
 from runners.admin.pool_choice import RetagMixin, pool_names
 from runners.models import pools_of

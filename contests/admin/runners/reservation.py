@@ -16,7 +16,7 @@ from contests.models import Activity, Reservation, ReservedRunner
 from contests.pools import reservation
 from judging.capacity.machines import unequal_to_fallback
 from judging.capacity.queries import with_contact
-from judging.queue.fallbacks import fallback_names
+from judging.queue.runners.fallbacks import fallback_names
 from judging.text import listed
 from runners.admin.pool_choice import only_the_first, pool_name, runner_choices
 from runners.admin.pool_members import RESERVATIONS, GiveBackForm, Reserved

@@ -14,7 +14,7 @@ from contests.visibility import counting_job, counting_result
 from judging.json_documents import read_object
 from judging.markup.pieces import VERDICT_NAMES
 from judging.models import Job, Result
-from judging.queue.tests_done import at_test
+from judging.queue.finished_tests import at_test
 from judging.rules.states import JobState
 from judging.rules.wording import reworded
 from runners.silence import is_silent

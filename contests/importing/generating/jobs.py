@@ -11,7 +11,7 @@ from judging import queue
 from judging.errors import Refusal
 from judging.files.failure_texts import failure_text
 from judging.models import Job, Lane, ProblemVersion, Result, present_version
-from judging.queue.batches import each_safely, ended
+from judging.queue.background.batches import each_safely, ended
 from judging.queue.submit import NewSubmission, submit_within
 from judging.rules.states import OPEN, JobState, Priority
 from judging.transactions import one_read, one_transaction

@@ -13,7 +13,7 @@ from judging.capacity import waits
 from judging.capacity.why_waiting import URGENT, Obstacle, Why
 from judging.models import Job, ProblemVersion
 from judging.models.facts import lacks_tests
-from judging.queue.tests_done import at_test
+from judging.queue.finished_tests import at_test
 from judging.rules.states import JobState
 
 WAITING, GENERATING = "waits for a runner", "is being generated"

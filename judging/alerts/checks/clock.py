@@ -16,7 +16,7 @@ from runners.silence import is_silent
 
 CLOCK = Kind("clock", FixPage.JOBS, "the-clock-was-set-back", measured_again)
 
-# A runner gets a time at which it is just silent (judging/sql/answers.sql). If it is alive, its next call replaces that.
+# A runner gets a time at which it is just silent (judging/sql/runners/answers.sql). If it is alive, its next call replaces that.
 # Without this, a dead runner would seem to call again when the clock reaches its stored time.
 _CORRECT = """
 WITH clock AS (SELECT at AS now, at + %(slack)s AS future FROM judge_now() at),

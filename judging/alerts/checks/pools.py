@@ -23,7 +23,7 @@ from judging.capacity.runner_states import ABSENT, by_name, present, status_of
 from judging.capacity.spare_runners import offer_for
 from judging.capacity.survey import Survey
 from judging.capacity.why_waiting import ABOUT_RUNNERS, Obstacle
-from judging.queue.pause_failing import held_back_runners
+from judging.queue.runners.pause_failing import held_back_runners
 from judging.text import listed, many, roughly
 from runners.models import IS_UNWELL, Runner, RunnerState
 

@@ -16,10 +16,10 @@ from judging.capacity.given_up import given_up, given_up_lately
 from judging.capacity.survey import Survey
 from judging.ledger.audit import shown
 from judging.models import Job, Problem, ReaperStep
-from judging.queue.blame import blamed_problems, blamed_runners, recent_leases
-from judging.queue.pause_failing import held_back_runners
-from judging.queue.periodic import ENDING_LEASES, steps_of
-from judging.queue.step_runs import failing_steps
+from judging.periodic.run import ENDING_LEASES, steps_of
+from judging.periodic.step_runs import failing_steps
+from judging.queue.runners.blame import blamed_problems, blamed_runners, recent_leases
+from judging.queue.runners.pause_failing import held_back_runners
 from judging.rules.failures import MORE_MEMORY
 from judging.rules.wording import reworded
 from judging.text import listed, many

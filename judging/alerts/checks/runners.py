@@ -31,7 +31,7 @@ from judging.capacity.why_waiting import Obstacle, language_title
 from judging.errors import StorageUnavailable
 from judging.files import blob_name, open_file
 from judging.models import ProblemVersion
-from judging.queue.fallbacks import fallback_names
+from judging.queue.runners.fallbacks import fallback_names
 from judging.text import identifier, listed, many
 from runners.models import IS_FLEET, Runner, RunnerState
 

@@ -6,7 +6,7 @@ from judging.alerts.kinds import Alert, FixPage, Kind, source
 from judging.capacity.machines import declared_judges, digests_in
 from judging.capacity.survey import Survey
 from judging.models import Lane
-from judging.queue.fallbacks import fallback_names
+from judging.queue.runners.fallbacks import fallback_names
 from judging.text import listed
 
 UNEQUAL_JUDGES = Kind("unequal-judges", FixPage.RUNNERS, "verdicts-are-wrong-or-vary")

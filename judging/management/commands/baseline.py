@@ -4,7 +4,7 @@ from typing import Any
 
 from django.core.management.base import BaseCommand
 
-from judging.queue.baseline import baseline
+from judging.queue.retention.baseline import baseline
 
 
 class Command(BaseCommand):

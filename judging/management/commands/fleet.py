@@ -8,7 +8,7 @@ from django.db import connection
 
 from judging import queue
 from judging.errors import Refusal
-from judging.queue.fleets import OLD_TOKEN_LASTS, USUAL_SIZE
+from judging.queue.runners.fleets import OLD_TOKEN_LASTS, USUAL_SIZE
 from runners.models import IS_FLEET, Runner
 
 

@@ -8,7 +8,7 @@ from django.db import connection
 from config.shared.registry import Every, JobsRemoved
 from judging.files import collect_unattached
 from judging.models import ReaperStep
-from judging.queue.periodic import run_periodic
+from judging.periodic.run import run_periodic
 from runners.authentication import drop_expired
 
 

@@ -13,8 +13,8 @@ from config.shared.registry import Every
 from judging.alerts import lost_database
 from judging.errors import Refusal, StorageBusy
 from judging.models import Installation, ReaperStep
-from judging.queue.periodic import run_periodic, steps_of, swept_by, wait_for_slow_steps
-from judging.queue.step_runs import stored_steps
+from judging.periodic.run import run_periodic, steps_of, swept_by, wait_for_slow_steps
+from judging.periodic.step_runs import stored_steps
 from judging.text import many
 from judging.transactions import one_read
 

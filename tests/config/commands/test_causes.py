@@ -74,7 +74,7 @@ def test_a_refused_form_is_told_why(headers, reason):
     ],
 )
 def test_only_a_duplicate_is_called_one(monkeypatch, condition, sentence):
-    monkeypatch.setattr("judging.queue.fleets.note_pools", Mock(side_effect=error_of(condition)))
+    monkeypatch.setattr("judging.queue.runners.fleets.note_pools", Mock(side_effect=error_of(condition)))
 
     with pytest.raises(Refusal) as refused:
         queue.add_fleet("lab")

@@ -19,8 +19,8 @@ from contests.submissions.rulings import set_verdict
 from judging import queue, rejudging
 from judging.models import KeptAnswer, LedgerRecord, Rejudging, Submission, Verification
 from judging.queue import Report
+from judging.queue.background.rejudgings import work_off
 from judging.queue.exclude import exclude
-from judging.queue.run_rejudgings import work_off
 from tests import factories
 from tests.factories import StaffFactory, UserFactory, logged_in
 from tests.support.contests import multipart

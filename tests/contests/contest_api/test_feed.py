@@ -16,8 +16,8 @@ from contests.submissions.retention import delete_evidence
 from judging import queue, rejudging
 from judging.models import FeedEpoch, Submission
 from judging.queue import NewSubmission, Report, SourceFile
+from judging.queue.background.rejudgings import work_off
 from judging.queue.exclude import exclude
-from judging.queue.run_rejudgings import work_off
 from tests import factories
 from tests.benchmarks import load
 from tests.benchmarks.loaded import Library

@@ -11,7 +11,7 @@ from contests.admin.problems.rows import rows_of
 from contests.models import DropCandidate
 from contests.runs.runnable import runnable
 from judging.models import Job
-from judging.queue.periodic import sweep
+from judging.periodic.run import sweep
 from tests.support.dropping import archive, confirm, drop_from_page
 from tests.support.reading import attributes, words
 from tests.support.tasks import run_tasks

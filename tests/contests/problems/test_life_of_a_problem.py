@@ -21,7 +21,7 @@ from judging import queue
 from judging.channel.messages import document
 from judging.files import problem_versions
 from judging.models import Attachment, Job, Result, present_version
-from judging.queue.process_outcome import process
+from judging.queue.channel.process_outcome import process
 from judging.rules.run_output import Iteration
 from judging.transactions import one_transaction
 from runners import judge

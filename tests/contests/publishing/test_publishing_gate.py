@@ -15,7 +15,7 @@ from judging import queue, rejudging
 from judging.ledger.audit import audit
 from judging.models import Job, Problem
 from judging.queue import Report
-from judging.queue.process_outcome import process
+from judging.queue.channel.process_outcome import process
 from judging.rejudging import Wanted
 from tests import factories
 from tests.support.contests import send

@@ -18,7 +18,7 @@ from contests.standings import Scoring
 from contests.standings.awards import Medals
 from contests.submissions import rulings
 from judging import queue, rejudging
-from judging.queue.run_rejudgings import work_off
+from judging.queue.background.rejudgings import work_off
 from tests.support.checker import checked, forged, publish
 from tests.support.operators import client
 from tests.support.reading import texts, words

@@ -23,7 +23,7 @@ from contests.standings.compute import Scoring
 from judging import queue
 from judging.models import LeaseToken
 from judging.queue import Report
-from judging.queue.tests_done import note_tests
+from judging.queue.finished_tests import note_tests
 from tests import factories
 from tests.factories import ParticipantFactory, logged_in
 from tests.support.ledger import damage

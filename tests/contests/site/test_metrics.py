@@ -14,9 +14,9 @@ from contests.models import Activity, ContestOptions
 from judging import queue
 from judging.channel import messages
 from judging.models import Result, Submission
-from judging.queue.erase import erase_content
+from judging.queue.channel.adapters import verdict_of
 from judging.queue.exclude import exclude
-from judging.queue.verdicts import verdict_of
+from judging.queue.retention.erase import erase_content
 from judging.rules.run_output import Iteration
 from tests import factories
 from tests.support.channel import claimed_by, outcome_of

@@ -28,7 +28,7 @@ from judging import queue, rejudging, sql
 from judging.ledger.audit import Scope, audit, thread_state
 from judging.ledger.replay import Kind
 from judging.models import Audit, AuditScope, FactsSupplement, LedgerRecord, ProblemVersion, RejudgingItem, Submission, VersionFacts
-from judging.queue.run_rejudgings import work_off
+from judging.queue.background.rejudgings import work_off
 from judging.rejudging import Wanted
 from judging.text import instant
 from tests import factories
@@ -47,7 +47,7 @@ ALIASES = {
     "i": "judging_rejudgingitem",
     "m": "contests_manualverdict",
 }
-"""What judging/sql/counting.sql and contests/sql/submissions.sql call the tables from which they choose the verdict that counts."""
+"""What judging/sql/queue/counting.sql and contests/sql/submissions.sql call the tables from which they choose the verdict that counts."""
 NOT_COMPUTED_FROM = re.compile(
     # Of a problem of the library only the title is shown, and no place depends on it.
     r"judging_problem\.(?!id$)"
@@ -101,7 +101,7 @@ def columns_read(contest) -> set[tuple[str, str]]:
     with settled, CaptureQueriesContext(connection) as asked:
         publish(contest)
     read = {pair for query in asked for pair in re.findall(r'"((?:contests|judging)_\w+)"\."(\w+)"', query["sql"])}
-    counting = re.findall(r"\b([jrsi])\.([a-z_]+)\b", (sql.FOLDER / "counting.sql").read_text())
+    counting = re.findall(r"\b([jrsi])\.([a-z_]+)\b", (sql.FOLDER / "queue/counting.sql").read_text())
     counting += re.findall(r"\b([jsm])\.([a-z_]+)\b", (settings.BASE_DIR / "contests/sql/submissions.sql").read_text())
     return read | {(ALIASES[alias], column) for alias, column in counting}
 

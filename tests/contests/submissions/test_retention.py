@@ -101,7 +101,7 @@ def test_daily_work_that_fails_stops_no_other_and_removed_jobs_are_counted(db, c
         raise OSError("The storage is away.")
 
     table = [Periodic(Every.DAY, work) for work in (failing, lambda: JobsRemoved(3), lambda: "Two drafts removed")]
-    monkeypatch.setattr("judging.queue.periodic.PERIODIC", table)
+    monkeypatch.setattr("judging.periodic.run.PERIODIC", table)
 
     with pytest.raises(OSError, match="The storage is away"):
         call_command("prune")

@@ -16,7 +16,7 @@ from judging import queue, rejudging, sql
 from judging.ledger.audit import Scope, audit
 from judging.models import AuditScope, Problem
 from judging.queue import exclude
-from judging.queue.run_rejudgings import work_off
+from judging.queue.background.rejudgings import work_off
 from judging.rejudging import Wanted
 from tests import factories
 from tests.factories import ActivityFactory, RoundFactory

@@ -5,7 +5,7 @@ from uuid import UUID, uuid4
 import pytest
 
 from judging import queue
-from judging.queue.blame import blamed_problems, blamed_runners, recent_leases
+from judging.queue.runners.blame import blamed_problems, blamed_runners, recent_leases
 from judging.rules.blame import EndedLease
 from tests import factories
 from tests.support.reading import attributes, words

@@ -13,7 +13,7 @@ from judging.alerts.checks.queue import AUDIT
 from judging.alerts.checks.runners import UNWELL
 from judging.alerts.kinds import Alert
 from judging.models import AlertPeriod, Lane, Verification
-from judging.queue.loans import return_loans
+from judging.queue.runners.loans import return_loans
 from runners.models import Loan, Pool, lent_to
 from tests import factories
 from tests.support.colleagues import accepting, invite

@@ -14,7 +14,7 @@ from judging.alerts.checks.clock import correct_future_times
 from judging.alerts.current import current_alerts
 from judging.alerts.watch import watch
 from judging.models import Incident, Installation, Job, Maintenance, Receiver
-from judging.queue.periodic import run_periodic, sweep_if_due
+from judging.periodic.run import run_periodic, sweep_if_due
 from runners import channel_keys
 from runners.models import ChannelKey, Runner
 from runners.silence import is_silent

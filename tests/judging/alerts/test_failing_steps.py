@@ -26,8 +26,8 @@ from judging.alerts.watch import watch
 from judging.capacity.survey import Survey
 from judging.errors import StorageBusy
 from judging.models import Incident, Installation, Job, ReaperStep, Receiver
-from judging.queue import periodic
-from judging.queue.batches import each_safely
+from judging.periodic import run as periodic
+from judging.queue.background.batches import each_safely
 from runners.models import Runner
 from tests import factories
 from tests.support.machines import send

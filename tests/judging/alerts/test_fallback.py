@@ -23,7 +23,7 @@ from judging.capacity.survey import Survey
 from judging.capacity.why_waiting import Obstacle
 from judging.errors import MalformedRequest
 from judging.models import Job, Problem
-from judging.queue.fallbacks import fallback_names
+from judging.queue.runners.fallbacks import fallback_names
 from judging.rules.states import Priority
 from runners.models import Pool, Runner
 from runners.registration import note_pools

@@ -15,7 +15,7 @@ from judging.alerts.kinds import Level
 from judging.alerts.watch import watch
 from judging.capacity import waits
 from judging.models import AlertPeriod, Job, Problem
-from judging.queue.fallbacks import name_fallback
+from judging.queue.runners.fallbacks import name_fallback
 from judging.rules.states import Priority
 from runners.models import Pool, Runner
 from tests import factories

@@ -3,7 +3,7 @@
 import pytest
 
 from judging import queue
-from judging.queue.blame import blamed_problems, blamed_runners, recent_leases
+from judging.queue.runners.blame import blamed_problems, blamed_runners, recent_leases
 from tests import factories
 
 

@@ -7,7 +7,7 @@ import pytest
 
 from judging import queue
 from judging.models import Job, LedgerRecord
-from judging.queue.tests_done import at_test, stored_runs
+from judging.queue.finished_tests import at_test, stored_runs
 from tests import factories
 from tests.support.meeting import in_threads, thread_locked
 from tests.support.protocol import refused

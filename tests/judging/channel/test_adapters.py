@@ -5,7 +5,7 @@ import json
 import pytest
 
 from judging.channel.messages import document
-from judging.queue.verdicts import Unreadable, Verdict, verdict_of
+from judging.queue.channel.adapters import Unreadable, Verdict, verdict_of
 from judging.rules.limits import Limits
 from judging.rules.run_output import Iteration
 

@@ -12,8 +12,8 @@ from judging.ledger.audit import audit
 from judging.ledger.records import row_document
 from judging.ledger.replay import Kind
 from judging.models import AuditResult, Job, LedgerRecord
-from judging.queue.baseline import baseline
 from judging.queue.lock import lock_job
+from judging.queue.retention.baseline import baseline
 from tests.support.ledger import damage, diverged, equal, past_the_triggers
 from tests.support.queue import claimed, report
 

@@ -13,9 +13,9 @@ import pytest
 
 from judging import queue
 from judging.capacity.stranding import stranded_by
-from judging.queue.loans import return_loans
-from judging.queue.runner_locks import runners_lock
-from judging.queue.runners import pause_runners, resume_runners, retag_runners
+from judging.queue.runners.loans import return_loans
+from judging.queue.runners.locks import runners_lock
+from judging.queue.runners.operations import pause_runners, resume_runners, retag_runners
 from queue_contract.interface import Client, Delivery, Id, Receipt, Refused
 from runners.models import Loan
 from tests.contract.postgres import PostgresStore

@@ -12,8 +12,8 @@ from judging.capacity import waits
 from judging.capacity.why_waiting import STEPPED_OVER
 from judging.files import facts
 from judging.models import Job, Verification
+from judging.queue.background.verifications import verify
 from judging.queue.claim import claim_on_channel
-from judging.queue.run_verifications import verify
 from runners import authentication
 from runners.agent import PRODUCT, VERSION
 from runners.agent.packages.features import FEATURES

@@ -11,9 +11,9 @@ from judging import queue
 from judging.ledger.audit.explain import history_of
 from judging.models import Lane, LeaseToken, Maintenance, Problem
 from judging.queue import ClaimedJob, Nothing, Report
-from judging.queue.blame import recent_leases
-from judging.queue.pause_failing import held_back_runners
 from judging.queue.reap import end_expired_leases
+from judging.queue.runners.blame import recent_leases
+from judging.queue.runners.pause_failing import held_back_runners
 from judging.rules.states import Priority
 from runners.agent import PRODUCT
 from runners.agent.running import RUN_TYPE

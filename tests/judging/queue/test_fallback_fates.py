@@ -10,8 +10,8 @@ from config.shared.database import Clock
 from judging import queue
 from judging.models import Job, LeaseToken
 from judging.queue import ClaimedJob, Report
-from judging.queue.blame import blamed_problems, recent_leases
 from judging.queue.reap import end_expired_leases
+from judging.queue.runners.blame import blamed_problems, recent_leases
 from runners.models import Runner
 from runners.registration import note_pools
 from tests.support.fleets import Fleet

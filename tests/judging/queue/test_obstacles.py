@@ -12,7 +12,7 @@ from judging.capacity.coverage import ExpectedWork, covers_of
 from judging.capacity.place_in_queue import Waiting, waiting, waiting_of
 from judging.capacity.why_waiting import STEPPED_OVER, Obstacle
 from judging.models import Job, Lane, Maintenance
-from judging.queue.carry_over import carry_over
+from judging.queue.background.carry_over import carry_over
 from judging.rules.failures import LEASE_RAN_OUT
 from runners.agent import PRODUCT
 from runners.models import Runner

@@ -9,7 +9,7 @@ from django.db import connection, transaction
 from judging import sql
 from judging.ledger.restarts import server_run
 
-FILES = sorted([*sql.FOLDER.glob("*.sql"), *(sql.FOLDER.parent.parent / "contests" / "sql").glob("*.sql")])
+FILES = [file for folder in sql.FOLDERS for file in sql.files_in(folder)]
 BODIES = "SELECT proname, prosrc FROM pg_proc WHERE pronamespace = current_schema()::regnamespace AND proname ~ '^(judge|contest)_'"
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.quick]

@@ -10,8 +10,8 @@ import pytest
 from judging import queue, verification
 from judging.ledger.audit import audit
 from judging.models import AuditResult, Job, Submission, Verification
-from judging.queue.process_outcome import process
-from judging.queue.run_verifications import send_in, verify
+from judging.queue.background.verifications import send_in, verify
+from judging.queue.channel.process_outcome import process
 from judging.rules.states import OPEN
 from judging.verification import Wanted
 from tests import factories

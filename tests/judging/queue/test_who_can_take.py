@@ -23,7 +23,7 @@ from judging.capacity.why_waiting import strength
 from judging.errors import RunnerNotApproved
 from judging.models import Job
 from judging.queue import ClaimedJob, Report
-from judging.queue.blame import recent_leases
+from judging.queue.runners.blame import recent_leases
 from runners.admin.forms import ApproveRunnerForm
 from runners.agent import PRODUCT, VERSION
 from runners.agent.packages.features import FEATURES

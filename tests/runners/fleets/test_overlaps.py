@@ -6,8 +6,8 @@ from functools import partial
 import pytest
 
 from judging import queue
-from judging.queue.loans import return_loans
-from judging.queue.members import forget_gone, leave
+from judging.queue.runners.loans import return_loans
+from judging.queue.runners.members import forget_gone, leave
 from judging.transactions import joint_transaction
 from runners.models import Loan
 from tests.support.fleets import Fleet

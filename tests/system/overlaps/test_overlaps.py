@@ -4,7 +4,7 @@ from functools import partial
 
 import pytest
 
-from judging.queue.rest_lanes import rest_lanes
+from judging.queue.lanes.idle import rest_lanes
 from tests.support.levels import first_in_gate
 from tests.support.locks import no_deadlock
 from tests.support.soundness import assert_sound

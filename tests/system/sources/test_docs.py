@@ -52,6 +52,8 @@ def test_files_that_pages_and_comments_name_exist():
     folders = "config|contests|docs|judging|runners|templates|tests"
     named = re.compile(rf"(?<![\w/.])(?:{folders})/[\w./-]*\.(?:py|sql|md|html|toml|yaml)\b")
     texts = [*PAGES, *(path for folder in folders.split("|") for path in (ROOT / folder).rglob("*") if path.suffix in {".py", ".sql"})]
+    # A released migration is never edited, even when a file that it mentions has moved.
+    texts = [path for path in texts if path.parent.name != "migrations"]
 
     names = {(str(path.relative_to(ROOT)), name) for path in texts for name in named.findall(path.read_text())}
 

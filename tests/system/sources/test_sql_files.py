@@ -12,7 +12,7 @@ def is_one_function_under_a_comment(file):
 
 
 def test_each_file_is_one_function_under_a_comment():
-    files = [*PROJECT.glob("judging/sql/*.sql"), *PROJECT.glob("contests/sql/*.sql")]
+    files = [*PROJECT.glob("judging/sql/**/*.sql"), *PROJECT.glob("contests/sql/*.sql")]
 
-    assert files
+    assert len({(file.name, "contests" in file.relative_to(PROJECT).parts) for file in files}) == len(files) > 0
     assert [file.name for file in files if not is_one_function_under_a_comment(file)] == []

@@ -15,7 +15,7 @@ from contests.scoreboard.unfitting import leave_alone, unfitting_in
 from contests.standings import __main__ as standings
 from contests.submissions import rulings
 from judging.models import AlertPeriod
-from judging.queue.loans import return_loans
+from judging.queue.runners.loans import return_loans
 from runners.models import Runner
 from tests.factories import logged_in
 from tests.support.checker import checked, publish

@@ -17,8 +17,8 @@ from judging.errors import FleetDecides, NotFound, RunnerNotRevoked, RunnerRevok
 from judging.models import Job
 from judging.notify import Concerns, announce
 from judging.queue.lock import lock_job
-from judging.queue.pool_history import RETAGGED, note_changes, note_in_pools
-from judging.queue.runner_locks import lock_with_members, runners_lock
+from judging.queue.runners.locks import lock_with_members, runners_lock
+from judging.queue.runners.pool_history import RETAGGED, note_changes, note_in_pools
 from judging.rules.states import Cause, JobState, RecordType
 from judging.text import listed, storable
 from judging.transactions import one_read, one_transaction

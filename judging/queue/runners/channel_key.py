@@ -7,8 +7,8 @@ from uuid import UUID
 from judging.errors import NotFound, RunnerNotApproved, StorageBusy, StorageUnavailable
 from judging.models import Job
 from judging.notify import Concerns, announce
-from judging.queue.runner_locks import runners_lock
-from judging.queue.runners import take_back
+from judging.queue.runners.locks import runners_lock
+from judging.queue.runners.operations import take_back
 from judging.rules.states import Cause
 from judging.text import storable
 from judging.transactions import one_transaction

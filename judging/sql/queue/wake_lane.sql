@@ -1,7 +1,7 @@
 -- Mark a lane as active, because work has become claimable in it.
 --
 -- It never waits for a change that has written the lane's row, since that would hold a sender for the whole change. The lane then
--- stays idle until the next sweep (judging/queue/rest_lanes.py). Meanwhile a claim still finds its work among the oldest threads.
+-- stays idle until the next sweep (judging/queue/lanes/idle.py). Meanwhile a claim still finds its work among the oldest threads.
 CREATE OR REPLACE FUNCTION judge_wake_lane(p_lane uuid) RETURNS void LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     -- The sweep takes FOR UPDATE before it clears `active`, so it cannot overlook what has just become claimable.

@@ -7,7 +7,7 @@ from django.db.models import Exists, Min, OuterRef
 
 from judging.models import ItemState, Job, Lane, LedgerRecord, Rejudging, RejudgingItem, RejudgingState, present_versions
 from judging.models.facts import versions_without_tests
-from judging.queue.batches import each_safely
+from judging.queue.background.batches import each_safely
 from judging.queue.lock import lock_job
 from judging.queue.submit import WAITED_FOR
 from judging.rules.states import OPEN, JobState, Priority, RecordType

@@ -8,7 +8,7 @@ from django.db.models import QuerySet
 
 from judging.models import Installation, Lane, Maintenance
 from judging.notify import Everyone, announce
-from judging.queue.reroute import announce_work_of
+from judging.queue.lanes.routing import announce_work_of
 from judging.text import storable
 from judging.transactions import one_read, one_transaction
 

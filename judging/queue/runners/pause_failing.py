@@ -10,9 +10,9 @@ from django.conf import settings
 from django.db import connection
 
 from judging.errors import NotFound
-from judging.queue.blame import blamed_runners, recent_leases
-from judging.queue.runner_locks import runners_lock
-from judging.queue.runners import pause_runner
+from judging.queue.runners.blame import blamed_runners, recent_leases
+from judging.queue.runners.locks import runners_lock
+from judging.queue.runners.operations import pause_runner
 from judging.transactions import one_read
 
 log = structlog.get_logger()

@@ -10,10 +10,10 @@ from config.shared.database import Clock, recent
 from judging.errors import NotFound, Refusal
 from judging.files import run_outputs
 from judging.models import Outcome, OutcomeKind, Problem, Submission
-from judging.queue.batches import each_safely
+from judging.queue.background.batches import each_safely
+from judging.queue.channel.adapters import Unreadable, verdict_of
 from judging.queue.lock import LockedThread, lock_job
 from judging.queue.report import Report, take_verdict, verdict_in
-from judging.queue.verdicts import Unreadable, verdict_of
 from judging.rules.job import JobRow
 from judging.rules.states import RecordType
 from judging.transactions import one_read, one_transaction

@@ -1,25 +1,17 @@
 """Apply one act to many items, some at a time and each in a transaction of its own."""
 
 from collections.abc import Callable, Iterable
-from contextvars import ContextVar
 from typing import TypeVar
 from uuid import UUID
 
 import structlog
 
 from judging.errors import JobStateWrong, NotFound, Refusal, StorageBusy, StorageUnavailable
+from judging.periodic.step_runs import note_failure
 from judging.queue.cancel import cancel
 
 log = structlog.get_logger()
 T = TypeVar("T")
-
-
-FAILURES: ContextVar[list[Exception]] = ContextVar("failures")
-"""The errors of the reaper's present step, also those that it only logs."""
-
-
-def note_failure(error: Exception) -> None:
-    FAILURES.get([]).append(error)
 
 
 def some_of(batches: Iterable[T], step: Callable[[T, int], int], *, most: int) -> int:

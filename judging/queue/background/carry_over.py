@@ -14,7 +14,7 @@ from judging.models import ItemState, Job, Lane, RejudgingItem, RejudgingState, 
 from judging.models.carried import HAS_LIMIT, HAS_TESTS, IS_REJUDGED
 from judging.models.facts import versions_without_tests
 from judging.models.present import HAS_TIME_LIMIT, lanes_without_tests, present_version_id
-from judging.queue.batches import each_safely
+from judging.queue.background.batches import each_safely
 from judging.queue.lock import LockedThread, lock_job
 from judging.queue.submit import open_job
 from judging.rules.job import JobRow
@@ -49,7 +49,7 @@ def _have_tests_now(most: int) -> list[UUID]:
 
 
 def _have_limit_now(most: int) -> list[UUID]:
-    """Return the jobs that wait for a time limit (judging/sql/fits.sql), although a later version has brought one."""
+    """Return the jobs that wait for a time limit (judging/sql/matching/fits.sql), although a later version has brought one."""
     # A lane rests while all its waiting jobs are behind running ones.
     in_use = Q(active=True) | Q(id__in=Job.objects.filter(state=JobState.RUNNING).values("lane"))
     without_limit = Lane.objects.filter(in_use, problem__versions__facts__needs_time_limit=True).exclude(HAS_TIME_LIMIT)

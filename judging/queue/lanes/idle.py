@@ -5,7 +5,7 @@ from uuid import UUID
 from django.db import connection
 
 from judging.models import Lane, Thread
-from judging.queue.reroute import announce_work_of
+from judging.queue.lanes.routing import announce_work_of
 from judging.transactions import one_read, one_transaction
 
 _BATCH = 500
@@ -22,7 +22,7 @@ SELECT ARRAY(TABLE active EXCEPT TABLE with_work LIMIT {_BATCH}), ARRAY(TABLE wi
 
 
 def rest_lanes() -> int:
-    """Clear `active` on lanes with nothing claimable, and return their number. Set it where judging/sql/wake_lane.sql could not."""
+    """Clear `active` on lanes with nothing claimable, and return their number. Set it where judging/sql/queue/wake_lane.sql could not."""
     with one_read(), connection.cursor() as cursor:
         cursor.execute(_WRONGLY_MARKED)
         idle, overlooked = cursor.fetchone()

@@ -14,15 +14,15 @@ from judging.errors import JobStateWrong, LeaseForeign, LeaseStale, NotFound, No
 from judging.files import run_outputs
 from judging.ledger.append import Fallback
 from judging.models import Job, LeaseToken, LedgerRecord, Outcome, OutcomeKind, ProblemVersion
+from judging.queue.channel.process_outcome import NO_RESULT, is_live, report_in
 from judging.queue.fallback_leases import return_from_fallback
 from judging.queue.lock import LockedThread, is_of_fallback, lock_job
 from judging.queue.missing_files import set_aside_if_missing
-from judging.queue.process_outcome import NO_RESULT, is_live, report_in
 from judging.queue.public_reasons import public_reason
 from judging.queue.reap import cancel_over_limit, end_overdue
 from judging.queue.renew import hear
 from judging.queue.report import Report, report
-from judging.queue.runner_locks import is_approved
+from judging.queue.runners.locks import is_approved
 from judging.rules.job import JobRow
 from judging.rules.limits import head_of, overdue
 from judging.rules.states import Cause, JobState, RecordType

@@ -29,8 +29,8 @@ from judging.errors import (
 )
 from judging.models import Job
 from judging.queue.claim import undo_delivery
-from judging.queue.fleet_abilities import abilities_of_members
 from judging.queue.release import release
+from judging.queue.runners.fleet_abilities import abilities_of_members
 from judging.rules.states import JobState
 from judging.transactions import one_read, one_transaction, other_cause
 from runners import keys

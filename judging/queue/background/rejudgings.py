@@ -10,8 +10,8 @@ from judging.models import ItemState, Job, Rejudging, RejudgingItem, RejudgingSt
 from judging.models.carried import IS_REJUDGED
 from judging.models.counting import counting_attempt
 from judging.models.present import lanes_without_tests, present_version
-from judging.queue.batches import each_safely, ended, some_of
-from judging.queue.carry_over import QUEUED, replace_waiting
+from judging.queue.background.batches import each_safely, ended, some_of
+from judging.queue.background.carry_over import QUEUED, replace_waiting
 from judging.queue.lock import LockedThread, lock_thread
 from judging.queue.submit import open_job
 from judging.rules.limits import superseded_by_new

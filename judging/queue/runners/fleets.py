@@ -14,8 +14,8 @@ from django.db import IntegrityError
 
 from config.shared.database import Clock
 from judging.errors import FleetNameUnusable, FleetRevoked, FleetSizeUnusable, NotFound
-from judging.queue.pool_history import note_in_pools
-from judging.queue.runner_locks import runners_lock
+from judging.queue.runners.locks import runners_lock
+from judging.queue.runners.pool_history import note_in_pools
 from judging.text import many
 from judging.transactions import other_cause
 from runners import keys

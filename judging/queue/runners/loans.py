@@ -1,7 +1,7 @@
 """return_loans: lent runners leave the pool that borrowed them. Retagging ends each loan."""
 
-from judging.queue.runner_locks import runners_lock
-from judging.queue.runners import retag_runners
+from judging.queue.runners.locks import runners_lock
+from judging.queue.runners.operations import retag_runners
 from runners.models import Runner, lent_to
 
 

@@ -1,6 +1,7 @@
 """Store how the reaper's steps ended, for its page, its alert and `start`."""
 
 from collections.abc import Iterable
+from contextvars import ContextVar
 from datetime import timedelta
 from typing import NamedTuple
 
@@ -10,7 +11,7 @@ from django.db.models import QuerySet
 from config.shared.registry import PERIODIC, JobsRemoved, Periodic
 from judging.errors import StorageBusy
 from judging.models import ReaperStep
-from judging.queue.reap import Swept
+from judging.periodic.swept import Swept
 from judging.text import cut, many, storable
 
 # One statement for a whole sweep. A run without work or without an error keeps the last one.
@@ -28,6 +29,14 @@ ON CONFLICT (name) DO UPDATE SET
     failed_at = coalesce(EXCLUDED.failed_at, old.failed_at),
     failing_since = CASE WHEN EXCLUDED.error <> '' THEN coalesce(old.failing_since, EXCLUDED.failed_at) END
 """
+
+
+FAILURES: ContextVar[list[Exception]] = ContextVar("failures")
+"""The errors of the reaper's present step, also those that it only logs."""
+
+
+def note_failure(error: Exception) -> None:
+    FAILURES.get([]).append(error)
 
 
 class StepRun(NamedTuple):

@@ -16,9 +16,8 @@ from config.shared.database import Clock, recent
 from config.shared.registry import PERIODIC, Every, Periodic
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.models import Installation, ReaperStep
-from judging.queue.batches import FAILURES
-from judging.queue.reap import Swept
-from judging.queue.step_runs import StepRun, error_line, store_runs
+from judging.periodic.step_runs import FAILURES, StepRun, error_line, store_runs
+from judging.periodic.swept import Swept
 from judging.transactions import let_go, one_read, require_database
 
 log = structlog.get_logger()

@@ -7,15 +7,15 @@ from typing import Any
 from uuid import UUID
 
 from django.conf import settings
+from django.db import connection
 from django.db.models import Exists, Func, OuterRef, Q, QuerySet
 
 from judging.files import open_file
 from judging.json_documents import compact
 from judging.models import Attachment, Job, PromiseState, Result, Verification, VerificationItem, VerificationState
-from judging.queue.batches import each_safely, ended, some_of
+from judging.queue.background.batches import each_safely, ended, some_of
 from judging.queue.public_reasons import public_reason
 from judging.queue.submit import NewSubmission, SourceFile, submit_within
-from judging.queue.unfit import all_lack
 from judging.rules.states import OPEN, JobState
 from judging.transactions import one_read, one_transaction
 from judging.verification import checker_trial, wrong_programs
@@ -33,6 +33,7 @@ GONE = "its result is gone"
 NOT_COMPARED = "judged, but what its runner left could not be read"
 TURN = 10_000
 """How many later jobs go before a solution that is one step less urgent. That is more than any import brings."""
+_ALL_LACK = "SELECT bool_and(u.fits = 'language') FROM judge_runners_for(%s, %s) u WHERE u.approved"
 
 
 def verify(most: int = CHUNK) -> int:
@@ -72,7 +73,7 @@ def _skip_unfit(batch: Verification) -> int:
         is_queued = Exists(Job.objects.filter(id=OuterRef("job"), state=JobState.QUEUED))
         queued = list(batch.items.filter(is_queued, state=PromiseState.SENT))
         languages = {item.language for item in queued}
-        lacking = {language for language in languages if all_lack(language, lane=batch.lane_id, version=batch.version_id)}
+        lacking = {language for language in languages if _all_lack(language, lane=batch.lane_id, version=batch.version_id)}
     return each_safely([item for item in queued if item.language in lacking], _skip, of="verification")
 
 
@@ -80,6 +81,13 @@ def _skip(item: VerificationItem) -> bool:
     """Cancel an item's job. The next step finds the job ended, and gives the item its reason."""
     assert item.job is not None
     return ended(item.job, by=item.verification.by, reason=_lacking(item.language))
+
+
+def _all_lack(language: str, *, lane: UUID, version: UUID) -> bool:
+    """Return True if the lane has approved runners and none of them has the language."""
+    with connection.cursor() as cursor:
+        cursor.execute(_ALL_LACK, [lane, f"{version} {language}"])
+        return bool(cursor.fetchone()[0])
 
 
 def _lacking(language: str) -> str:
@@ -104,7 +112,7 @@ def send_in(item: int) -> bool:
             return False
         if not _choose_language(row):
             return False
-        if all_lack(row.language, lane=row.verification.lane_id, version=row.verification.version_id):
+        if _all_lack(row.language, lane=row.verification.lane_id, version=row.verification.version_id):
             VerificationItem.objects.filter(id=item).update(state=PromiseState.SKIPPED, note=_lacking(row.language))
             return True
         receipt = submit_within(_submission(row), actor=row.verification.by)

@@ -1,8 +1,8 @@
-"""name_fallback: a pool names the pool that helps it. judging/sql/fallback_jobs.sql says which jobs that one is offered."""
+"""name_fallback: a pool names the pool that helps it. judging/sql/fallbacks/fallback_jobs.sql says which jobs that one is offered."""
 
 from config.shared.contests import contests
 from judging.errors import MalformedRequest, NotFound
-from judging.queue.runner_locks import runners_lock
+from judging.queue.runners.locks import runners_lock
 from runners.models import Pool
 
 

@@ -7,9 +7,9 @@ from django.db.models import F
 
 from judging.models import Hold, Job, Lane, Submission, Thread, present_version
 from judging.models.carried import WAS_HELD
-from judging.queue.carry_over import at_replaced_version, carry_over_lane
+from judging.queue.background.carry_over import at_replaced_version, carry_over_lane
+from judging.queue.lanes.routing import announce_work_of
 from judging.queue.lock import lock_thread
-from judging.queue.reroute import announce_work_of
 from judging.rules.states import RecordType
 from judging.transactions import one_transaction
 

@@ -1,0 +1,1 @@
+"""Operations that stop, start or reroute whole lanes. A lane is the queue of one problem in one contest."""

@@ -1,0 +1,1 @@
+"""Operations on finished work: removing it, erasing its content, and bringing it back."""
