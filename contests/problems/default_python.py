@@ -13,7 +13,8 @@ from contests.models.problems import PyPyByDefault
 from contests.problems import trials
 from judging import queue
 from judging.json_documents import read_object
-from judging.models import PromiseState, Result, Submission, VerificationItem, present_version
+from judging.models import Job, PromiseState, Result, VerificationItem, present_version
+from judging.rules.states import JobState
 from judging.transactions import one_read, one_transaction
 from judging.verification.expected import tries_both_pythons
 from runners.agent.rules.findings import Finding, listed
@@ -35,7 +36,7 @@ def settle_default_pythons() -> None:
         tried = Assignment.objects.filter(Exists(active.filter(version__problem=OuterRef("problem"))))
         assignments = list(tried.select_related("lane", "pypy_by_default"))
     for assignment in assignments:
-        settle_default_python(assignment)
+        give_default_python(assignment)
 
 
 @one_transaction()
@@ -66,7 +67,6 @@ def _is_fixed(assignment: Assignment) -> bool:
 
 
 def unchosen_language(
-    assignment: Assignment,
     sources: Iterable[bytes],
     guess: Language,
     *,
@@ -81,27 +81,30 @@ def unchosen_language(
         return {"language": guess.id}
     if any(map(needs_cpython, sources)):
         return {"language": CPYTHON}
-    return {"language": _default_of(assignment), BY_DEFAULT: True}
+    return {"language": CPYTHON, BY_DEFAULT: True}
 
 
-def _default_of(assignment: Assignment) -> str:
-    with one_read():
-        prefers_pypy = PyPyByDefault.objects.filter(assignment=assignment).exists()
-    return PYPY if prefers_pypy else CPYTHON
+def with_default_python(assignment: Assignment, props: str) -> str:
+    """Return the props with the problem's present default, if they ask for that."""
+    members = read_object(props) if BY_DEFAULT in props else {}
+    if members.get(BY_DEFAULT) is not True or members.get("language") not in PYTHONS:
+        return props
+    prefers_pypy = PyPyByDefault.objects.filter(assignment=assignment).exists()
+    members["language"] = PYPY if prefers_pypy else CPYTHON
+    return json.dumps(members, separators=(",", ":"))
 
 
 def give_default_python(assignment: Assignment) -> None:
-    """Decide a held problem's default, and give it to the programs that were sent before that."""
+    """Decide a problem's default, and give it to the waiting programs that were sent before that."""
     settle_default_python(assignment)
-    default = _default_of(assignment)
     with one_read():
-        held = Submission.objects.filter(lane=assignment.lane_id, props__contains=BY_DEFAULT)
-        sent = list(held.exclude(lane__hold="").values_list("id", "props"))
-    for submission, stored in sent:
-        props = read_object(stored)
-        if props.get(BY_DEFAULT) is True and props.get("language") != default:
-            amended = json.dumps(props | {"language": default}, separators=(",", ":"))
-            queue.amend(submission, props=amended, reason=f"the problem's default is {default}")
+        waiting = Job.objects.filter(lane=assignment.lane_id, state=JobState.QUEUED, fence=0)
+        unchosen = waiting.filter(submission__props__contains=BY_DEFAULT)
+        sent = dict(unchosen.values_list("submission", "submission__props"))
+        due = {props: with_default_python(assignment, props) for props in set(sent.values())}
+    for submission, props in sent.items():
+        if due[props] != props:
+            queue.amend(submission, props=due[props], reason="the problem's default Python has changed")
 
 
 def failing_by_default(assignment: Assignment, items: Iterable[VerificationItem]) -> list[Finding]:

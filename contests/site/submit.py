@@ -19,7 +19,7 @@ from contests.errors import ActivityClosed
 from contests.models import Assignment, ContestSubmission, options_of
 from contests.models.letters import letters_of, present_letters
 from contests.models.options import ContestKind
-from contests.problems.default_python import unchosen_language
+from contests.problems.default_python import BY_DEFAULT, unchosen_language
 from contests.problems.offered import ANOTHER, ANSWERS
 from contests.problems.own_types import file_names, is_own_type
 from contests.problems.starter_code import starter_code
@@ -204,15 +204,13 @@ class SubmitForm(forms.Form):
         tool = self._answers(sources, task) if task and wants_answers else self._tool(given, name, task)
         named: dict[str, str | bool] = {"language": tool.id} if tool else {}
         if task and tool and given.get("language") in ("", given.get("proposed")):
-            taken = self.taken[task.slug]
-            named = unchosen_language(task, [one.content for one in sources], tool, among=taken)
-            tool = next((one for one in taken if one.id == named["language"]), tool)
+            named = unchosen_language([one.content for one in sources], tool, among=self.taken[task.slug])
         if task and tool and not given.get("file") and is_own_type(task.problem.problem_type):
             name = self._name_for_own_judge(name, task, tool)
             sources = [Source(name, content)]
         # Whoever goes back to a page and sends another program has sent two.
         content += b"".join(f"\0{source.name}\0".encode() + source.content for source in sources[1:])
-        key = hashlib.sha256(f"{given.get('key')} {task and task.id} {tool and tool.id} ".encode() + content).hexdigest()
+        key = hashlib.sha256(f"{given.get('key')} {task and task.id} {named.get('language')} ".encode() + content).hexdigest()
         found = given | {"sources": sources, "name": name, "task": task, "tool": tool, "key": key}
         found["named"] = named
         if not self.errors:
@@ -283,6 +281,8 @@ class SubmitForm(forms.Form):
             self._show(problem=task.slug if task else "")
             return
         self._show(code=text, file_name=given["name"], problem=task.slug if task else "", language=tool.id if tool else "")
+        if BY_DEFAULT in given["named"]:
+            self._show(proposed=tool.id)
 
     def _show(self, **fields: str) -> None:
         """Put values into the form that is shown again."""

@@ -17,6 +17,7 @@ from config.shared.prepared import Parameter, prepared
 from contests.access import Phase, Role, access_to, window_of
 from contests.errors import ActivityClosed, Disqualified, LanguageRefused, NotEnrolled, ProblemUnknown
 from contests.models import Activity, Assignment, Grain, Participant, disqualification_of, options_of
+from contests.problems.default_python import with_default_python
 from contests.problems.languages import refused_language
 from contests.problems.offered import require_allowed
 from contests.situations.terms import Terms, most_submissions, terms_of
@@ -149,7 +150,8 @@ def _described(
         files=files,
         organization=assignment.round.activity.organization_id,
         author=participant.id,
-        props=props,
+        props=with_default_python(assignment, props),
+        props_as_sent=props,
         thread_key=_thread_key(participant, assignment),
         at_most=most_submissions(terms, assignment.lane_id, participant.id),
         per_minute=assignment.round.activity.submissions_per_minute,

@@ -128,6 +128,8 @@ class NewSubmission:
     organization: UUID | None = None
     author: UUID | None = None
     props: str = ""
+    props_as_sent: str | None = None
+    """Given if `props` has a default filled in. The default can change before a request is repeated."""
     thread_key: str | None = None
     key: str | None = None
     scope: str = ""
@@ -149,7 +151,7 @@ class NewSubmission:
             "version": str(self.version),
             "mode": [self.only_if_idle, self.urgent],
             "files": [[file.name, file.file_name, file.sha256] for file in self.files],
-            "props": self.props,
+            "props": self.props if self.props_as_sent is None else self.props_as_sent,
         }
         return hashlib.sha256(canonical(document)).hexdigest()
 

@@ -154,6 +154,29 @@ def test_the_default_is_decided_before_a_waiting_program_also_if_the_limit_is_in
 
 
 @pytest.mark.exhaustive
+def test_a_repeated_request_is_the_same_submission_after_the_default_has_changed(bench, cup):
+    bench.add(SOLUTION)
+
+    def send():
+        file = SimpleUploadedFile("s.py", PLAIN.encode())
+        path = "/api/v1/activities/cup/problems/B/submissions"
+        return cup.browser(Role.TEAM).post(path, {"file": file}, headers={"Idempotency-Key": "1"}).json()["id"]
+
+    first = send()
+    bench.work(SLOW_IN_CPYTHON)
+
+    assert (send(), last_language()) == (first, "pypy3")
+
+
+@pytest.mark.exhaustive
+def test_a_program_in_another_language_cannot_ask_for_the_default_python(bench, cup):
+    bench.add(SOLUTION)
+    by_api(cup, props='{"language": "c", "defaultLanguage": true}')
+
+    assert judge_trial_and_teams(bench, SLOW_IN_CPYTHON) == ["c"]
+
+
+@pytest.mark.exhaustive
 def test_a_runner_without_pypy_does_not_get_an_amended_program(bench, cup):
     bench.add(SOLUTION)
     by_api(cup)

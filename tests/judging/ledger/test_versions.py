@@ -39,7 +39,7 @@ def test_a_ledger_of_every_earlier_version_is_still_proved(version, capsys):
 def test_the_first_version_has_every_kind_of_record():
     kinds = {json.loads(line).get("type") for line in frozen(1).read_text().strip("\n").split("\n")}
 
-    assert kinds >= set(RecordType) - {RecordType.UPGRADED, RecordType.RESTORED, RecordType.ERASED}
+    assert kinds >= set(RecordType) - {RecordType.UPGRADED, RecordType.RESTORED, RecordType.ERASED, RecordType.AMENDED}
 
 
 @pytest.fixture
