@@ -465,7 +465,9 @@ WEBHOOKS_ALLOW_PRIVATE = switch("ASSIZE_WEBHOOKS_ALLOW_PRIVATE")
 PUBLIC_URL = env.str("ASSIZE_PUBLIC_URL", "").rstrip("/")
 # Trust forms from that address, also behind a proxy.
 # A browser names it in lower case, and without the usual port.
-if _origin := re.match(r"(https?)://[^/?#]+", PUBLIC_URL.lower()):
+# With an own HTTPS there is no proxy, and a page of plain HTTP must not act with an operator's session.
+_origin = re.match(r"(https?)://[^/?#]+", PUBLIC_URL.lower())
+if _origin and not HTTPS_PORT:
     CSRF_TRUSTED_ORIGINS.append(_origin[0].removesuffix(":443" if _origin[1] == "https" else ":80"))
 
 # ASSIZE_MAIL_URL and ASSIZE_MAIL_FROM: the server and the sender of links that reset a password.

@@ -18,6 +18,7 @@ from config.shared.database import prepared_cursor
 from judging.api import tokens
 from judging.errors import CrossSite, Unauthenticated
 from judging.models import ApiToken
+from judging.models.tokens import revoke_tokens
 from runners import keys
 from runners.authentication import Bearer, seen
 from runners.models import Runner, RunnerState
@@ -111,7 +112,9 @@ def api_token_of(request: HttpRequest) -> Any:
     if token is None or not unless_published(token.user, request).is_authenticated:
         raise Unauthenticated("This token is not known here.")
     if token.user.is_staff and own_https.is_in_clear(request):
-        raise Unauthenticated(f"An operator's token works only at {own_https.same_host_url(request)}. Others could read it here.")
+        revoke_tokens(id=token.id)
+        address = own_https.same_host_url(request)
+        raise Unauthenticated(f"This token was sent unencrypted, so it is revoked. Make a new one, and use it at {address}.")
     if ended := tokens.why_ended(token, token.now):
         raise Unauthenticated(f"This token no longer works: {ended}.")
     return token

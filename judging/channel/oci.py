@@ -8,12 +8,13 @@ import msgspec
 from django.http import FileResponse, HttpRequest, HttpResponse, HttpResponseBase, StreamingHttpResponse
 from django.views.decorators.csrf import csrf_exempt
 
+from config.shared.accounts import own_https
 from judging.api.authentication import bearer_text
 from judging.channel import oci_push
 from judging.channel.oci_image import CONFIG, package_manifest
 from judging.channel.oci_push import refused
 from judging.channel.tokens import AUDIENCE, Pull, Push, pull_of, push_of
-from judging.errors import Refusal, StorageBusy, StorageUnavailable
+from judging.errors import NotAllowed, Refusal, StorageBusy, StorageUnavailable
 from judging.files.images.job_image import JobImage, image_for
 from judging.files.images.manifest import OCI_MANIFEST, digest_of
 from judging.files.presence import open_for_runner
@@ -36,6 +37,8 @@ def _answered(view: View) -> View:
         token = bearer_text(request.META)
         who = pull_of(token) or push_of(token)
         try:
+            if isinstance(who, Push) and own_https.is_in_clear(request):
+                raise NotAllowed(f"Push to {own_https.same_host_url(request)}, which is encrypted.")
             response = _challenge(request) if who is None else view(request, who, **path)
         except (StorageBusy, StorageUnavailable) as away:
             # The runner's failure may reach a server that has the file.

@@ -36,6 +36,9 @@ log = structlog.get_logger()
 @never_cache
 def start(request: HttpRequest) -> HttpResponse:
     """Send the browser to the provider. After a logout, the provider must ask who is there."""
+    if settings.HTTPS_PORT and request.is_secure():
+        # The provider leads back to the teams' plain address, which has other cookies.
+        return redirect(settings.PUBLIC_URL + request.get_full_path())
     asking = {"prompt": "login"} if request.COOKIES.get(LOGGED_OUT) else {}
     way_back = request.build_absolute_uri(settings.PUBLIC_URL + reverse("openid_done"))
     with _provider(request) as client:

@@ -97,8 +97,9 @@ def test_an_operators_token_needs_https_and_a_teams_does_not():
     of_operator, of_team = (bearer(one) for one in (operator(), factories.UserFactory()))
     client = browser(OTHER)
 
-    assert client.get(ACCOUNT, headers=of_operator).status_code == 401
     assert client.get(ACCOUNT, headers=of_operator, secure=True).status_code == 200
+    assert client.get(ACCOUNT, headers=of_operator).status_code == 401
+    assert client.get(ACCOUNT, headers=of_operator, secure=True).status_code == 401
     assert client.get(ACCOUNT, headers=of_team).status_code == 200
 
 

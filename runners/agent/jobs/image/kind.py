@@ -3,6 +3,7 @@
 import base64
 import contextlib
 import json
+import os
 import platform
 import shutil
 import tempfile
@@ -15,6 +16,7 @@ from typing import Any
 import httpx
 
 from runners.agent.client.responses import Blocked
+from runners.agent.client.tls import PIN
 from runners.agent.errors import InfrastructureFailure, Interrupted, Unavailable, Unjudgeable
 from runners.agent.jobs.image import selftest
 from runners.agent.jobs.image.container import NO_NETWORK, TOO_MUCH_OUTPUT, Allowance, Container, NotStarted
@@ -144,7 +146,9 @@ class Images(JobKind):
         with tempfile.NamedTemporaryFile("w", dir=self.podman.scratch) as file:
             json.dump({"auths": {host: {"auth": login}}}, file)
             file.flush()
-            options = [f"--authfile={file.name}", f"--tls-verify={is_https}"]
+            # Podman cannot check a pinned key. The image's digest still proves what it gets.
+            can_verify = is_https and not os.environ.get(PIN)
+            options = [f"--authfile={file.name}", f"--tls-verify={can_verify}"]
             called = self.podman.call("pull", "--quiet", *options, name, watch=watch, seconds=PULL_S)
             if called.code == 0:
                 return called.stdout.decode().strip()
