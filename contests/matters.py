@@ -9,10 +9,10 @@ from django.utils.safestring import SafeString
 
 from config.shared.hooks import StartupHook
 from contests.models import Activity, Assignment
-from judging.alerts.kinds import NO_PROOF, Alert, FixPage, Kind, Link, source
-from judging.capacity.survey import Survey
+from judging.alerts import NO_PROOF, Alert, FixPage, Kind, Link, source
+from judging.capacity import Survey
+from judging.models import AlertFacts
 from judging.models.present import lanes_without_tests
-from judging.text import identifier
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -44,6 +44,8 @@ class Matter:
     """Follows `rest`, for readers who see the whole site. It can name runners."""
     nameless: str = ""
     """Stands for `bold` before a colleague, if that names a pool."""
+    kind: Kind | None = None
+    """That of the alert that it shows."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,6 +80,7 @@ class Trouble:
     address: "StrOrPromise"
     where: Activity | None = None
     red: bool = False
+    problem: Assignment | None = None
 
 
 TROUBLES = StartupHook[Callable[[Activity | None, datetime], Iterable[Trouble]]]()
@@ -91,9 +94,11 @@ def troubles_of(contest: Activity | None, now: datetime) -> list[Trouble]:
     return [trouble for find in TROUBLES for trouble in find(contest, now)]
 
 
-def _still_without_tests(subject: str, _survey: Survey) -> str:
+def _still_without_tests(ended: AlertFacts, _survey: Survey) -> str:
     """Only a trouble that names a problem has a proof."""
-    named = Assignment.objects.filter(id__in=list(filter(None, map(identifier, subject.split()))))
+    if not ended.row:
+        return NO_PROOF
+    named = Assignment.objects.filter(id=ended.row)
     return "" if named.exclude(lane__in=lanes_without_tests()).exists() else NO_PROOF
 
 
@@ -114,5 +119,6 @@ def alerts_of_contests(survey: Survey) -> Iterator[Alert]:
             trouble.fix_page,
             red=trouble.red,
             address=trouble.address,
+            row=str(trouble.problem.id) if trouble.problem else "",
             concerns=frozenset([trouble.where.id] if trouble.where else []),
         )

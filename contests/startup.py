@@ -21,13 +21,8 @@ from contests.submissions.export_files import remove_old_exports
 from contests.submissions.rejudge_outdated import note_other_code, rejudge_outdated
 from contests.tasks.alerts import alerts_of_tasks
 from contests.tasks.missing_files import give_up_tasks, waiting_tasks
-from judging.alerts.checks.missing_files import TASKS, Tasks
-from judging.alerts.kinds import ALERTS
-from judging.capacity.coverage import COMING_CONTESTS, EXPECTED_WORK, PATIENT_LANES
-from judging.capacity.fleets import AWAITED_POOLS
-from judging.capacity.given_up import SETTLED
-from judging.capacity.needs import FORECASTS
-from judging.capacity.spare_runners import NEEDED_WORKERS
+from judging.alerts import ALERTS, TASKS, Tasks
+from judging.capacity import AWAITED_POOLS, COMING_CONTESTS, EXPECTED_WORK, FORECASTS, NEEDED_WORKERS, PATIENT_LANES, SETTLED
 from judging.ledger import covered
 from judging.queue.allowed_languages import ALLOWED_LANGUAGES
 from judging.queue.submit import HOLD_REVIEWS

@@ -260,7 +260,7 @@ def _no_failed_submissions(monkeypatch, tmp_path_factory):
     """All tests share the data folder, so the failures of other tests would raise an alert in this one."""
     note = tmp_path_factory.getbasetemp() / "submissions-fail"
     note.unlink(missing_ok=True)
-    monkeypatch.setattr("judging.alerts.checks.failing_submissions._note", lambda: note)
+    monkeypatch.setattr("judging.alerts.checks.failing_submissions.failures_file", lambda: note)
 
 
 @pytest.fixture(autouse=True)

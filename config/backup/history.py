@@ -12,10 +12,10 @@ from django.core.files.storage import default_storage
 from django.db.migrations.recorder import MigrationRecorder
 from django.utils.timesince import timesince
 
-from judging.alerts.kinds import Alert, Kind, Link, known_alerts, shortened, source
-from judging.capacity.survey import Survey
+from judging.alerts import Alert, Kind, Link, known_alerts, shortened, source
+from judging.capacity import Survey
 from judging.files.blobs import storage
-from judging.models import Submission
+from judging.models import AlertFacts, Submission
 
 LAST_BACKUP = "last-backup"
 LAST_FAILURE = "last-backup-failure"
@@ -36,7 +36,7 @@ def _read(name: str) -> str:
     return ""
 
 
-def _still_no_backup(_subject: str, _survey: Survey) -> str:
+def _still_no_backup(_ended: AlertFacts, _survey: Survey) -> str:
     return "" if last_backup_at() else "No backup has been made."
 
 

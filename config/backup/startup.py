@@ -3,7 +3,7 @@
 from config.backup import leftovers
 from config.backup.history import alerts_of_backups
 from config.shared.registry import PERIODIC, Every, Periodic
-from judging.alerts.kinds import ALERTS
+from judging.alerts import ALERTS
 
 ALERTS.add(alerts_of_backups)
 PERIODIC.add(Periodic(Every.DAY, leftovers.remove_from_data_folder, "removing unfinished backups"))

@@ -9,7 +9,7 @@ from judging.alerts.checks.work import MAINTENANCE
 from judging.alerts.current import current_alerts
 from judging.alerts.kinds import Alert
 from judging.alerts.receivers import addresses
-from judging.capacity.coverage import expected_work
+from judging.capacity import expected_work
 from judging.models import Installation, Maintenance
 
 

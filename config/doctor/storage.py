@@ -17,7 +17,7 @@ from config.backup import history, stored
 from config.disk import least_room
 from config.doctor.judging import finding_of
 from judging.alerts.checks.servers import disk_alerts
-from judging.capacity.survey import Survey
+from judging.capacity import Survey
 from judging.errors import Refusal
 from judging.files.blobs import blob_name, local_path, start_of
 from judging.files.presence import MARKER, REMEDY, UNREADABLE, why_away

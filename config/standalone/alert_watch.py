@@ -1,11 +1,10 @@
 """Say in the terminal what the receivers of alerts are told."""
 
 import time
-from collections.abc import Mapping
 
 from config.standalone.parts import Say
-from judging.alerts.incidents import news_for
 from judging.alerts.messages import begun_paragraphs, ended_paragraphs
+from judging.alerts.news import Known, news_for
 
 EVERY_SECONDS = 5
 
@@ -13,7 +12,7 @@ EVERY_SECONDS = 5
 class AlertWatch:
     def __init__(self, say: Say) -> None:
         self._say = say
-        self._told: Mapping[str, str] = {}
+        self._told: Known = {}
         # The incidents in the table are from before the start, until the site has looked again.
         self._due_at = time.monotonic() + 6 * EVERY_SECONDS
 

@@ -33,7 +33,7 @@ from judging.api.base import account, actor, note_commit
 from judging.api.documents import TagsSerializer
 from judging.api.permissions import IsOperatorOfSite
 from judging.api.strict import ActSerializer
-from judging.capacity.stranding import stranded_by
+from judging.capacity import stranded_by
 from judging.errors import NotAllowed
 from judging.queue.runners.locks import runners_lock
 from judging.text import many

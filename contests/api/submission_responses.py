@@ -25,7 +25,7 @@ from contests.submissions.details import Test
 from contests.visibility import counting_job, shown_metrics, shows_verdict, unjudgeable_because
 from judging.api.documents import AttemptDocument, Document, Judged
 from judging.api.fields import Instant
-from judging.capacity.why_waiting import WAITS_FOR
+from judging.capacity import WAITS_FOR
 from judging.rules.states import JobState
 
 

@@ -35,7 +35,7 @@ from contests.visibility import PAGE, activity_of, is_open, one_of, page_before,
 from judging.api.base import PeopleViewSet, account, actor, note_commit
 from judging.api.idempotency import KEY, key_of
 from judging.api.permissions import READ_REPORT
-from judging.capacity.place_in_queue import waiting
+from judging.capacity import waiting
 from judging.errors import MalformedRequest, NotFound, StorageUnavailable
 from judging.models import present_version
 from judging.notify import Poll

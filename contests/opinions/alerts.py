@@ -13,8 +13,8 @@ from contests.models import ContestSubmission, SubmissionKind
 from contests.models.opinions import Finding, VerdictCheck
 from contests.opinions.faults import accusations, advice_on_ties, lone_results
 from contests.opinions.wrong_runners import MISJUDGED
-from judging.alerts.kinds import Alert, FixPage, Kind, Link, source
-from judging.capacity.survey import Survey
+from judging.alerts import Alert, FixPage, Kind, Link, source
+from judging.capacity import Survey
 from judging.text import listed, many
 from runners.models import Runner, RunnerState
 

@@ -21,7 +21,7 @@ from contests.opinions.faults import advice_on_ties
 from contests.registry import BEFORE_PUBLISHING
 from contests.standings.points import format_points
 from judging.admin.dashboard import address_of
-from judging.capacity.survey import Survey
+from judging.capacity import Survey
 from judging.text import listed, many
 from runners.models import Runner, RunnerState, pools_of
 

@@ -3,8 +3,8 @@
 from config.shared.registry import PERIODIC, Every, Periodic
 from contests.opinions.alerts import alerts_of_opinions, doubted_runners
 from contests.opinions.wrong_runners import pause_wrong_runners
-from judging.alerts.kinds import ALERTS
-from judging.capacity.spare_runners import DISTRUSTED
+from judging.alerts import ALERTS
+from judging.capacity import DISTRUSTED
 from judging.periodic.swept import Swept
 
 ALERTS.add(alerts_of_opinions)

@@ -8,7 +8,7 @@ from django.db.models import Min, Q, QuerySet
 from django.db.models.functions import Right
 
 from contests.problems.own_types import is_own_type
-from judging.capacity.machines import declared_judges, digests_in
+from judging.capacity import declared_judges, digests_in
 from judging.models import Lane, ProblemVersion, Result
 from judging.rules.judge_code import DIGITS, MARK
 

@@ -21,9 +21,8 @@ from contests.problems.default_python import give_default_python
 from contests.problems.doubts import Review, review_of, reviews_of
 from contests.problems.review import mark_checked, may_be_correct
 from judging import queue
-from judging.alerts.kinds import FixPage
-from judging.capacity.place_in_queue import obstacles_of
-from judging.capacity.why_waiting import HOLDS
+from judging.alerts import FixPage
+from judging.capacity import HOLDS, obstacles_of
 from judging.errors import JobStateWrong
 from judging.models import Hold, Job
 from judging.models.facts import lacks_tests
@@ -169,4 +168,5 @@ def troubles(contest: Activity | None, _now: datetime) -> Iterator[Trouble]:
                 address=reverse_lazy("admin:contests_assignment_answer_doubts", args=[review.task.id]),
                 where=review.task.round.activity,
                 red=True,
+                problem=review.task,
             )

@@ -9,7 +9,7 @@ from contests.models import KeptVerdict
 from contests.problems.earlier_limits import judge_alike
 from contests.problems.own_types import is_own_type
 from contests.problems.same_judging import with_other_tests
-from judging.capacity.machines import declared_judges, digests_in
+from judging.capacity import declared_judges, digests_in
 from judging.models import Lane, ProblemVersion, Submission, present_versions
 
 CHUNK = 1000

@@ -15,7 +15,7 @@ from contests.models import Activity, Assignment, options_of
 from contests.problems.languages import TYPES
 from contests.problems.limits import limits_of
 from contests.problems.own_types import file_names, is_own_type
-from judging.capacity.queries import need_of
+from judging.capacity import need_of
 from judging.json_documents import read_object
 from judging.models import Lane, ProblemVersion, Submission, present_versions
 from judging.text import storable

@@ -13,7 +13,7 @@ from contests.models import Activity, Assignment
 from contests.runs.limits import LIMITS
 from contests.runs.runnable import RUNNABLE_TYPES, lanes_without_runs
 from contests.runs.upkeep import NOT_TAKEN
-from judging.alerts.kinds import FixPage
+from judging.alerts import FixPage
 from judging.models import Job
 from judging.rules.states import JobState
 from judging.rules.wording import reworded

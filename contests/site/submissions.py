@@ -31,8 +31,7 @@ from contests.submissions.details import MAX_REASON, failed_test_in, own_details
 from contests.submissions.simplified import team_verdict
 from contests.submissions.team_report import props_for_team
 from contests.visibility import counting_job, counting_result, queued_job, shows_verdict, unjudgeable_because
-from judging.capacity.place_in_queue import MOST_AHEAD, Waiting, waiting_of
-from judging.capacity.why_waiting import WAITS_FOR, WaitsFor
+from judging.capacity import MOST_AHEAD, WAITS_FOR, Waiting, WaitsFor, waiting_of
 from judging.models import Job
 from judging.queue.finished_tests import at_test
 from judging.rules.states import JobState

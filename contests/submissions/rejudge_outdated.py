@@ -16,7 +16,7 @@ from contests.problems.outdated import Present, awaiting_rejudge, unanswered_of
 from contests.problems.same_judging import with_other_tests
 from contests.submissions.outdated_rejudgings import left_outdated_by
 from judging import rejudging
-from judging.capacity.machines import declared_judges
+from judging.capacity import declared_judges
 from judging.errors import StorageUnavailable
 from judging.models import Job, Lane, Rejudging, RejudgingItem, Submission, Verification, present_version
 from judging.models.carried import IS_REJUDGED

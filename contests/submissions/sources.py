@@ -10,7 +10,7 @@ from uuid import UUID
 from django.conf import settings
 
 from judging import files
-from judging.alerts.checks.failing_submissions import noting_failure
+from judging.alerts import noting_failure
 from judging.queue import SourceFile
 from runners.agent.client.claim import BESIDE
 from runners.agent.rules.language_table import languages

@@ -23,7 +23,7 @@ from contests.problems.offered import require_allowed
 from contests.situations.terms import Terms, most_submissions, terms_of
 from contests.submissions.locks import hold_place, hold_problem
 from judging import queue
-from judging.alerts.checks.failing_submissions import forget_failures, noting_failure
+from judging.alerts import forget_failures, noting_failure
 from judging.errors import NotFound, RateLimited, SubmissionLimit
 from judging.models import present_version
 from judging.queue import NewSubmission, Receipt, SourceFile

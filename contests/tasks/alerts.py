@@ -6,12 +6,13 @@ from datetime import timedelta
 from django.conf import settings
 
 from contests.tasks import status
-from judging.alerts.kinds import Alert, FixPage, Kind, shortened, source
-from judging.capacity.survey import Survey
+from judging.alerts import Alert, FixPage, Kind, shortened, source
+from judging.capacity import Survey
+from judging.models import AlertFacts
 from judging.text import many
 
 
-def _still_no_worker(_subject: str, _survey: Survey) -> str:
+def _still_no_worker(_ended: AlertFacts, _survey: Survey) -> str:
     return "" if status.live_workers() else "There is still no worker running, but no task is waiting for one."
 
 

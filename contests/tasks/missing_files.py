@@ -10,7 +10,7 @@ from datetime import timedelta
 from typing import Any
 
 from contests.tasks.tables import rows
-from judging.alerts.checks.missing_files import Miss
+from judging.alerts import Miss
 from judging.errors import Refusal
 from judging.files.blobs import is_whole
 from judging.files.presence import this_server, why_away

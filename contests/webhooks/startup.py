@@ -2,7 +2,7 @@
 
 from config.shared.registry import AFTER_RESTORE, PERIODIC, Every, Periodic
 from contests.webhooks.upkeep import alerts_of_webhooks, delete_old_messages, paused_by_restore
-from judging.alerts.kinds import ALERTS
+from judging.alerts import ALERTS
 
 AFTER_RESTORE.add(paused_by_restore)
 ALERTS.add(alerts_of_webhooks)

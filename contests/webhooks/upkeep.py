@@ -10,9 +10,9 @@ from django.urls import reverse_lazy
 
 from config.shared.database import Clock
 from contests.models import MessageState, Participant, Webhook, WebhookMessage
-from judging.alerts.kinds import Alert, Kind, Link, source
-from judging.capacity.survey import Survey
-from judging.models import Maintenance
+from judging.alerts import Alert, Kind, Link, source
+from judging.capacity import Survey
+from judging.models import AlertFacts, Maintenance
 from judging.text import many
 
 PATIENCE = timedelta(minutes=5)
@@ -35,8 +35,8 @@ def failure_of(webhook: Webhook) -> Failure | None:
     return Failure(oldest.failing_since, webhook.last_failure or oldest.attempts[-1]["failure"])
 
 
-def _still_undelivered(webhook_id: str, survey: Survey) -> str:
-    webhook = Webhook.objects.filter(id=webhook_id).first()
+def _still_undelivered(ended: AlertFacts, survey: Survey) -> str:
+    webhook = Webhook.objects.filter(id=ended.subject).first()
     if webhook is None:
         return "The webhook was deleted."
     if webhook.paused_because or failure_of(webhook) or survey.now - webhook.followed_at > PATIENCE:

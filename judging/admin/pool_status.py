@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 from uuid import UUID
 
-from judging.alerts.checks.pools import BEHIND, DELAYS, is_short, own_runners, shortage, wait_in
+from judging.alerts.checks.pools import BEHIND, is_short, own_runners, shortage, wait_in
 from judging.alerts.kinds import Alert, Level
 from judging.capacity.backlogs import FALLBACK_AFTER
 from judging.capacity.needs import Need
@@ -110,7 +110,7 @@ def own_cause(alert: Alert) -> str:
     """Return the cause without the contests that are delayed, which can be another organization's. Only a shortage explains a backlog."""
     if alert.kind is BEHIND and not alert.obstacle:
         return ""
-    return alert.cause.partition(DELAYS)[0].strip()
+    return alert.cause.removesuffix(alert.delays).strip()
 
 
 def _fine(pools: Collection[str], own: PoolState, survey: Survey) -> str:

@@ -10,8 +10,8 @@ from django.db.models import Max, Q, QuerySet
 
 from judging.admin.dashboard import address_of
 from judging.alerts.checks.pools import BEHIND
-from judging.alerts.current import kind_for
-from judging.alerts.kinds import Alert, kind_of
+from judging.alerts.current import kind_named
+from judging.alerts.kinds import Alert
 from judging.alerts.periods import AWAY, without_numbers
 from judging.models import AlertPeriod
 from judging.queue.runners.pool_history import RETAGGED, RunnersChange, change_in
@@ -78,8 +78,8 @@ def folded(periods: Iterable[AlertPeriod], now: datetime) -> list[list[AlertPeri
     latest: dict[object, list[AlertPeriod]] = {}
     ends: dict[object, datetime] = {}
     for period in periods:
-        is_absence = kind_of(period.key) == AWAY.name
-        likeness = period.key if is_absence else (kind_of(period.key), without_numbers(period.cause))
+        is_absence = period.kind == AWAY.name
+        likeness = period.key if is_absence else (period.kind, without_numbers(period.cause))
         is_near = likeness in latest and period.began_at - ends[likeness] < NEAR
         if not is_near or (is_absence and _has_other_numbers([*latest[likeness], period], now)):
             latest[likeness] = []
@@ -100,7 +100,7 @@ def period_event(alike: list[AlertPeriod], start: datetime, end: datetime) -> Ev
     longest = max(alike, key=lambda one: (one.ended_at or end) - max(one.began_at, start))
     ends = [period.ended_at for period in alike if period.ended_at]
     last_at = max(ends) if len(ends) == len(alike) else None
-    if kind_of(first.key) == AWAY.name:
+    if first.kind == AWAY.name:
         return Event(first.began_at, last_at, longest.headline)
 
     words = longest.headline
@@ -108,7 +108,7 @@ def period_event(alike: list[AlertPeriod], start: datetime, end: datetime) -> Ev
     if others := len(distinct) - 1:
         words += f" And {others} more of this kind."
     row = first.row if all(period.row == first.row for period in alike) else ""
-    alert = Alert(kind_for(first.key), words, "", row=row)
+    alert = Alert(kind_named(first.kind), words, "", row=row)
     return Event(first.began_at, last_at, words, f"Open {alert.fix_page.page}", address_of(alert), longest.cause, "bad")
 
 

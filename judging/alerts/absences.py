@@ -1,4 +1,4 @@
-"""Keep, among the alerts' periods, when how many of a pool's runners were away."""
+"""Record when a pool's runners were away, and how many, for the pool's timeline."""
 
 from collections import Counter
 from collections.abc import Sequence
@@ -8,7 +8,7 @@ from django.conf import settings
 
 from judging.alerts.checks.runners import SILENT
 from judging.alerts.checks.servers import is_without_server
-from judging.alerts.kinds import Alert, subject_of
+from judging.alerts.kinds import Alert
 from judging.alerts.periods import AWAY, IS_ABSENCE, end_periods
 from judging.capacity.runner_states import present, status_of
 from judging.capacity.survey import Survey
@@ -23,26 +23,32 @@ def note_absences(survey: Survey, alerts: Sequence[Alert]) -> None:
     lasting = AlertPeriod.objects.filter(IS_ABSENCE, ended_at=None)
     with one_read():
         found = _absences(survey)
-        if found == dict(lasting.values_list("key", "headline")):
+        headlines = {AWAY.key(pool): headline for pool, headline in found.items()}
+        if headlines == dict(lasting.values_list("key", "headline")):
             return
     with one_transaction():
         # Two watches take turns.
         list(Installation.objects.select_for_update())
         known = {period.key: period for period in lasting}
-        for key, headline in found.items():
-            earlier = known.pop(key, None)
+        for pool, headline in found.items():
+            earlier = known.pop(AWAY.key(pool), None)
             if earlier and earlier.headline == headline:
                 continue
-            pool = subject_of(key)
             began_at = _fell_silent_at(pool, alerts, survey.now, earlier)
             if earlier:
                 end_periods([earlier.id], began_at)
-            AlertPeriod.objects.create(key=key, headline=headline, concerns=[pool], began_at=began_at)
+            AlertPeriod.objects.create(
+                key=AWAY.key(pool),
+                kind=AWAY.name,
+                headline=headline,
+                concerns=[pool],
+                began_at=began_at,
+            )
         end_periods([period.id for period in known.values()], survey.now)
 
 
 def _absences(survey: Survey) -> dict[str, str]:
-    """Return the headlines by their keys. While every runner calls, that costs one small query."""
+    """Return a headline for each pool with absent runners. Usually that costs one small query."""
     unpaused = Runner.objects.filter(state=RunnerState.APPROVED, paused_at=None)
     quiet = unpaused.filter(last_seen_at__lt=survey.now - settings.LIMITS.silent_after)
     if is_without_server(survey) or not quiet.exists():
@@ -56,14 +62,15 @@ def _absences(survey: Survey) -> dict[str, str]:
         runners.update(counts)
         if status_of(group.sample) == "away":
             away.update(counts)
-    return {
-        AWAY.key(pool): f"{count} of {many(runners[pool], 'runner')} in {pool} {'was' if count == 1 else 'were'} away."
-        for pool, count in away.items()
-    }
+    headlines = {}
+    for pool, count in away.items():
+        verb = "was" if count == 1 else "were"
+        headlines[pool] = f"{count} of {many(runners[pool], 'runner')} in {pool} {verb} away."
+    return headlines
 
 
 def _fell_silent_at(pool: str, alerts: Sequence[Alert], now: datetime, earlier: AlertPeriod | None) -> datetime:
-    """Return the last call of the runners that have just been missed. Return `now` if the numbers changed otherwise."""
+    """Return the last call of the runners that have just gone silent, or else `now`."""
     since = now - 2 * settings.LIMITS.connected_within
     if earlier:
         since = max(since, earlier.began_at)

@@ -1,4 +1,4 @@
-"""The one list of what is wrong. Health, the overviews, `doctor`, the metrics and messages all read it."""
+"""List everything that is wrong. Pages, `doctor`, the metrics and messages all use this list."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -7,7 +7,7 @@ import structlog
 
 from config.db_backend import call
 from judging.alerts.checks import clock, late_jobs, missing_files, old_runners, queue, runners, servers, stalled_jobs, unequal_judges, work
-from judging.alerts.kinds import ALERTS, Alert, FixPage, Kind, Source, kind_of, known_alerts, measured_again
+from judging.alerts.kinds import ALERTS, Alert, FixPage, Kind, Source, known_alerts, measured_again
 from judging.alerts.recent import Recent
 from judging.capacity.survey import Survey
 from judging.periodic.step_runs import error_line
@@ -38,9 +38,9 @@ def declared_kinds() -> dict[str, Kind]:
     return {kind.name: kind for kind in (UNCHECKED, *of_sources)}
 
 
-def kind_for(key: str) -> Kind:
-    """A stored key can be of a feature that was removed since."""
-    return declared_kinds().get(kind_of(key)) or Kind(kind_of(key), FixPage.SERVER, "")
+def kind_named(name: str) -> Kind:
+    """Return the kind with this name, or a stand-in if its feature has been removed."""
+    return declared_kinds().get(name) or Kind(name, FixPage.SERVER, "")
 
 
 def current_alerts(survey: Survey | None = None) -> list[Alert]:
@@ -49,7 +49,7 @@ def current_alerts(survey: Survey | None = None) -> list[Alert]:
     began = {key: incident.began_at for key, incident in survey.incidents.items()}
     found = {alert.key: alert for source in (*SOURCES, *ALERTS) for alert in _ask(source, survey)}
     if UNCHECKED.key(work.of_work.name) in found:
-        # Nothing tells now whether others can do a dead runner's work.
+        # It is now unknown whether other runners can do a silent runner's work.
         found |= {key: replace(alert, red=True) for key, alert in found.items() if alert.kind is runners.SILENT}
     dated = [replace(alert, since=alert.since or began.get(key, survey.now)) for key, alert in found.items()]
     return sorted(dated, key=lambda alert: (not alert.red, not alert.stops_contest, not alert.waiting))
@@ -59,7 +59,7 @@ RECENT_ALERTS = Recent(current_alerts)
 
 
 def _ask(source: Source, survey: Survey) -> Iterator[Alert]:
-    """Yield a source's alerts. If it fails, that is an alert, and its earlier ones stand."""
+    """Yield a check's alerts. If the check fails, report that, and keep its earlier alerts."""
     try:
         # A source that waits for a lock must not use up the others' time.
         with call.limited(min(call.current().left, SOURCE_SECONDS)), one_read():
@@ -71,5 +71,5 @@ def _ask(source: Source, survey: Survey) -> Iterator[Alert]:
         # The uptime check and the ping must not say that all is well when they cannot know.
         is_vital = source in (servers.of_servers, work.of_work)
         yield Alert(UNCHECKED, headline, "The log says more.", source.name, cause=error_line(error), stops_contest=is_vital)
-        # Their contests are not stored, and no contest may see another's.
+        # The lanes of stored alerts are unknown, so hide them from every contest's overview.
         yield from (replace(alert, concerns=frozenset([source.name])) for alert in known_alerts(survey, *source.kinds))

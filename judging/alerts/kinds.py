@@ -1,4 +1,4 @@
-"""An alert: one thing that is wrong, and its remedy. `current_alerts.py` makes the list of them."""
+"""What an alert is, and how a check declares its kinds. `current.py` lists the alerts."""
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -14,12 +14,13 @@ from config.shared.hooks import StartupHook
 from judging.capacity.spare_runners import Offer
 from judging.capacity.survey import Survey
 from judging.capacity.why_waiting import Obstacle
+from judging.models import AlertFacts, Extent
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
 SWEEP_LATE = timedelta(minutes=2)
-"""Cron sweeps every minute: two without one mean that neither it nor a server's ticker lives."""
+"""Cron sweeps every minute. After two minutes, neither cron nor a server's ticker is running."""
 AUDIT_LATE = timedelta(hours=2)
 """Long enough for a site whose cron audits only once an hour."""
 LONGEST_REASON = 300
@@ -37,14 +38,17 @@ class Level(IntEnum):
 
 
 class Link(NamedTuple):
-    """`page` completes "Open …". Without a `route`, an alert needs its own address, or leads to the manual."""
+    """A link to the page where a fault is fixed. `page` completes the label "Open …".
+
+    Without a `route`, the link leads to the alert's own address, or else to the manual.
+    """
 
     page: str
     route: str = ""
 
 
 class FixPage:
-    """The pages that mend most faults. A feature declares a Link to its own."""
+    """The pages where most faults are fixed. A feature declares a Link to its own page."""
 
     MAINTENANCE = Link("maintenance", "admin:judging_installation_changelist")
     REAPER = Link("the reaper", "reaper")
@@ -61,21 +65,21 @@ class FixPage:
 
 @dataclass(frozen=True, slots=True)
 class Kind:
-    """A kind of alert, with the page that mends it and its `section` of docs/operate/troubles.md. Its name is stored."""
+    """A kind of alert. Its name is stored, and `section` is a heading of docs/operate/troubles.md."""
 
     name: str
     fix_page: Link
     section: str
-    why_not_fixed: Callable[[str, Survey], str] = lambda *_: NO_PROOF
-    """Gets the subject of an alert that has ended. Only an empty answer makes that "Resolved"."""
-    good_news: Callable[[str, Survey], str] | None = None
-    """Words a mended fault, in place of its headline."""
+    why_not_fixed: Callable[[AlertFacts, Survey], str] = lambda *_: NO_PROOF
+    """Called when an alert has ended. The message says "Resolved" only if this returns nothing."""
+    good_news: Callable[[AlertFacts, Survey], str] | None = None
+    """Returns the sentence that replaces the headline once the fault is fixed."""
     for_colleagues: bool = False
-    """Its headline names no runner, and nothing of the whole site."""
+    """True if the headline names no runner, and says nothing about the whole site."""
     hidden_by_maintenance: bool = False
     level: Level = Level.FINE
     has_own_check: bool = False
-    """`doctor` lists it under its own name."""
+    """True if `doctor` lists it under its own name."""
 
     def key(self, subject: object = "") -> str:
         return f"{self.name} {subject}".rstrip()
@@ -85,18 +89,33 @@ class Kind:
         return f"operate/troubles.html#{self.section}".rstrip("#")
 
 
-def measured_again(_subject: str, _survey: Survey) -> str:
-    """The proof for a kind whose source measures the fault itself, so that only a mend ends its alert."""
+def measured_again(_ended: AlertFacts, _survey: Survey) -> str:
+    """Accept any end as a fix. Use this if the check measures the fault itself."""
     return ""
 
 
 @dataclass(frozen=True, slots=True)
-class Alert:
-    """A `red` one needs a person now, and is sent to the receivers. The others are notes.
+class Scope:
+    """The waiting work that an alert is about: that of a contest, or else that of some pools."""
 
-    `subject` tells alerts of one kind apart, and stays the same for as long as the fault lasts.
-    `stops_contest`: teams cannot submit, or a running contest cannot be judged, because of it.
-    The link leads to `address`, or else to its kind's or its own `page`: to one `row` there, or with a `filter`.
+    contest: UUID | None = None
+    pools: frozenset[str] = frozenset()
+    extent: Extent = Extent.WHOLE
+
+    def __str__(self) -> str:
+        name = self.contest or ", ".join(sorted(self.pools))
+        # The extent is a part of the key, so that receivers get a message when it grows.
+        return f"{name} {self.extent}".rstrip()
+
+
+@dataclass(frozen=True, slots=True)
+class Alert:
+    """One fault. A `red` alert needs a person now, and is sent to the receivers. Others are notes.
+
+    Either `subject` or `scope` tells alerts of one kind apart, and stays while the fault lasts.
+    `stops_contest` is true if teams cannot submit, or a running contest cannot be judged.
+    The link leads to `address`. Without one, it leads to one `row` of `fix_page`, or to that
+    page with a `filter`.
     """
 
     kind: Kind
@@ -111,26 +130,31 @@ class Alert:
     row: str = ""
     address: "StrOrPromise" = ""
 
+    scope: Scope = Scope()
+
     cause: str = ""
-    """Follows the headline. Several alerts can have the same, and a message then names it once."""
+    """Follows the headline. If several alerts have the same cause, a message names it once."""
+
+    delays: str = ""
+    """The end of the cause that names the delayed contests. A contest's page leaves it out."""
 
     concerns: frozenset[UUID | str] = frozenset()
     """The contests, problems and lanes by their ids, and the pools by their names. Empty for the whole site."""
 
     pools: frozenset[str] = frozenset()
-    """The pools whose state it tells. Empty if it is about one problem, language or limit."""
+    """The pools that are in trouble. Empty if it is about one problem, language or limit."""
 
     obstacle: Obstacle | None = None
     waiting: int = 0
-    """Of work that no runner takes: why, and how many submissions wait for that reason."""
+    """Why no runner takes the work, and how many submissions wait for that reason."""
 
     host: str = ""
-    """The server that found it, if others cannot."""
+    """The server that found it, if other servers cannot see the fault."""
 
     button: str = ""
     dialog: "StrOrPromise" = ""
     permission: str = ""
-    """The button opens this dialog, for those who have the permission."""
+    """The button opens this dialog, for accounts that have the permission."""
 
     @property
     def words(self) -> str:
@@ -138,7 +162,7 @@ class Alert:
 
     @property
     def key(self) -> str:
-        return self.kind.key(self.subject)
+        return self.kind.key(self.subject or self.scope)
 
     @property
     def level(self) -> Level:
@@ -164,7 +188,7 @@ Find = Callable[[Survey], Iterable[Alert]]
 
 @dataclass(slots=True)
 class Source:
-    """A function that finds alerts of these kinds. Its name completes "Assize cannot check …"."""
+    """A check that finds alerts of these kinds. Its name completes "Assize cannot check …"."""
 
     name: str
     kinds: Sequence[Kind]
@@ -172,6 +196,7 @@ class Source:
 
 
 def source(name: str, *kinds: Kind) -> Callable[[Find], Source]:
+    """Declare a function as a check."""
     return lambda find: Source(name, kinds, find)
 
 
@@ -179,25 +204,31 @@ ALERTS = StartupHook[Source]()
 """The sources of other apps. `reap` asks them too, so addresses must be lazy."""
 
 
-def kind_of(key: str) -> str:
-    return key.partition(" ")[0]
-
-
-def subject_of(key: str) -> str:
-    return key.partition(" ")[2]
-
-
 def known_alerts(survey: Survey, *kinds: Kind) -> Iterator[Alert]:
     """Yield the alerts of these kinds as they were last stored."""
     by_name = {kind.name: kind for kind in kinds}
-    for key, known in survey.incidents.items():
-        if kind := by_name.get(kind_of(key)):
-            alert = Alert(kind, known.headline, known.remedy, subject_of(key), cause=known.cause)
-            yield replace(alert, red=known.red, stops_contest=known.stops_contest, host=known.host)
+    for known in survey.incidents.values():
+        if known.kind not in by_name:
+            continue
+        yield Alert(
+            by_name[known.kind],
+            known.headline,
+            known.remedy,
+            subject=known.subject,
+            scope=Scope(known.contest, frozenset(known.pools), Extent(known.extent)),
+            row=known.row,
+            cause=known.cause,
+            red=known.red,
+            stops_contest=known.stops_contest,
+            host=known.host,
+        )
 
 
 def first_of_each_kind(alerts: Sequence[Alert], most: int) -> list[tuple[Alert, int]]:
-    """Shorten a list for a page. Each alert comes with the number of like ones that are left out after it."""
+    """Shorten a list of alerts for a page.
+
+    Each alert comes with the number of similar alerts that are left out after it.
+    """
     totals = Counter((alert.kind, alert.red) for alert in alerts)
     seen: Counter[tuple[Kind, bool]] = Counter()
     shown = []
@@ -210,11 +241,11 @@ def first_of_each_kind(alerts: Sequence[Alert], most: int) -> list[tuple[Alert, 
 
 
 def shortened(reason: str) -> str:
-    """Return a reason, which may be as long as a compiler's log, for one line."""
+    """Shorten a reason to one line. It can be as long as a compiler's log."""
     return Truncator(reason).chars(LONGEST_REASON)
 
 
 def as_sentence(reason: str) -> str:
-    """A remedy follows, and a reason may have no full stop."""
+    """Shorten a reason and end it with a full stop, so that a remedy can follow."""
     line = shortened(reason)
     return f"{line}." if line[-1:].isalnum() else line

@@ -1,6 +1,7 @@
-"""Tell the receivers that the database is away or full, without the database.
+"""Tell the receivers that the database is away or full, without using the database.
 
-What was seen and told is noted in empty files of the data folder, so that a machine's processes and cron send one message.
+Empty files in the data folder record what was seen and sent, so that a machine's processes and
+cron send only one message.
 """
 
 import contextlib
@@ -12,8 +13,8 @@ from django.conf import settings
 from config.db_backend import availability
 from judging.alerts import receivers
 from judging.alerts.checks.servers import DATABASE, FULL_DATABASE, PROOF_SECONDS, disk_alerts
-from judging.alerts.incidents import News
 from judging.alerts.messages import message_of
+from judging.alerts.news import News
 from judging.alerts.receivers import Reached
 from judging.models import Incident, Receiver
 from judging.transactions import one_transaction
@@ -21,14 +22,14 @@ from judging.transactions import one_transaction
 HEADLINE = "The database is away, so nobody can submit and nothing is judged."
 REMEDY = "Check the database's server, and its log."
 PATIENCE_SECONDS = 50
-"""A restart is over sooner. Cron's next run comes later."""
+"""Longer than a restart of the database, and shorter than the time until cron's next run."""
 
 _marks_in_memory: dict[str, float] = {}
-"""For a disk that takes not even an empty file."""
+"""The marks are kept here if the disk is too full for an empty file."""
 
 
 def tell_if_lasting() -> None:
-    """Call this after the database has failed to answer, or is full."""
+    """Send a message if the database has been away or full for a while. Call it after a failure."""
     trouble = availability.ask(within=PROOF_SECONDS)
     if trouble is None:
         return
@@ -41,7 +42,13 @@ def tell_if_lasting() -> None:
         headline, remedy = FULL_DATABASE.headline, FULL_DATABASE.remedy
         _mark("full")
     cause = " ".join([trouble.sentence, *(alert.words for alert in disk_alerts())])
-    incident = Incident(key=DATABASE.key(), words=f"{headline} {cause}", cause=cause, remedy=remedy)
+    incident = Incident(
+        key=DATABASE.key(),
+        kind=DATABASE.name,
+        words=f"{headline} {cause}",
+        cause=cause,
+        remedy=remedy,
+    )
     message = message_of(News([incident], []))
     untold = [address for address in receivers.addresses() if _mark(address.digest)]
     for address, reached in receivers.send_all(dict.fromkeys(untold, message)).items():
@@ -50,7 +57,7 @@ def tell_if_lasting() -> None:
 
 
 def note_return() -> None:
-    """End an outage if the database takes writes again. Those who heard of its loss then get the usual ending."""
+    """End an outage if the database takes writes again. The next message then reports that."""
     if _is_marked("seen"):
         # A periodic step also runs after the one before it has failed, so it needs its own proof.
         if availability.ask(within=PROOF_SECONDS) is not None:
@@ -64,7 +71,8 @@ def note_return() -> None:
             receiver, _ = Receiver.objects.select_for_update().get_or_create(digest=address.digest)
             if _unmark(address.digest):
                 receiver.unsure[DATABASE.key()] = ending
-                receiver.save(update_fields=["unsure"])
+                receiver.facts[DATABASE.key()] = {"kind": DATABASE.name}
+                receiver.save(update_fields=["unsure", "facts"])
 
 
 def _path(name: str) -> Path:
@@ -76,7 +84,7 @@ def _is_marked(name: str) -> bool:
 
 
 def _mark(name: str) -> bool:
-    """Return True if the mark is new."""
+    """Set a mark, and return True if it is new."""
     if name in _marks_in_memory:
         return False
     try:
@@ -95,7 +103,7 @@ def _age_of(name: str) -> float:
 
 
 def _unmark(name: str) -> bool:
-    """Return True if there was such a mark."""
+    """Remove a mark, and return True if it was set."""
     with contextlib.suppress(OSError):
         _path(name).unlink()
         return True

@@ -1,4 +1,4 @@
-"""PURE: word the news for people, and make it fit a service."""
+"""Turn news into the text of a message. This needs no database."""
 
 import re
 import textwrap
@@ -8,15 +8,14 @@ from typing import NamedTuple
 
 from django.conf import settings
 
-from judging.alerts.current import kind_for
-from judging.alerts.incidents import Ending, News
-from judging.alerts.kinds import kind_of
+from judging.alerts.current import kind_named
+from judging.alerts.news import Ending, News
 from judging.alerts.receivers import Message
 from judging.models import Incident
 
 LONGEST_TITLE = 120
 MOST_NAMED, NAMED_OF_MANY = 30, 5
-"""A message names every fault of a kind, unless they are more than the first number. Then it names only the second."""
+"""A message names up to MOST_NAMED faults of a kind. If there are more, it names only a few."""
 SIGNS_OF_CHATS = re.compile(
     r"""
     (?<![A-Za-z0-9])@ | @(?![0-9]\b)  # @all, also inside a word, but not a problem type such as icpc@1
@@ -32,7 +31,7 @@ ZERO_WIDTH_SPACE = "\u200b"
 
 
 class Entry(NamedTuple):
-    """One fault in a message. Those with the same `rest` share it."""
+    """One fault in a message. Entries with the same `rest` share a paragraph."""
 
     kind: str
     headline: str
@@ -41,27 +40,34 @@ class Entry(NamedTuple):
 
 def message_of(news: News) -> Message:
     body = [*begun_paragraphs(news.begun), *ended_paragraphs(news.ended)]
-    title = textwrap.shorten(f"Assize: {body[0].splitlines()[0].partition('. ')[0]}", LONGEST_TITLE, placeholder=" …")
+    first_line = body[0].splitlines()[0]
+    first_sentence = first_line.partition(". ")[0]
+    title = textwrap.shorten(f"Assize: {first_sentence}", LONGEST_TITLE, placeholder=" …")
     if settings.PUBLIC_URL:
-        sections = dict.fromkeys(kind_for(incident.key).manual_section for incident in news.begun)
+        sections = dict.fromkeys(kind_named(incident.kind).manual_section for incident in news.begun)
         body.append(f"{settings.PUBLIC_URL}/admin/health/")
         body += [f"Help: {settings.PUBLIC_URL}/manual/{section}" for section in sections]
 
-    title, text = (SIGNS_OF_CHATS.sub(rf"\g<0>{ZERO_WIDTH_SPACE}", each) for each in (title, "\n\n".join(body)))
+    title = _without_mentions(title)
+    text = _without_mentions("\n\n".join(body))
     if news.begun:
         return Message(title, text, "failure")
     return Message(title, text, "info" if any(ending.why_not_fixed for ending in news.ended) else "success")
 
 
+def _without_mentions(text: str) -> str:
+    return SIGNS_OF_CHATS.sub(rf"\g<0>{ZERO_WIDTH_SPACE}", text)
+
+
 def begun_paragraphs(begun: Sequence[Incident]) -> list[str]:
-    return _paragraphs(Entry(kind_of(each.key), each.headline, f"{each.cause} {each.remedy}") for each in begun)
+    return _paragraphs(Entry(each.kind, each.headline, f"{each.cause} {each.remedy}") for each in begun)
 
 
 def ended_paragraphs(ended: Sequence[Ending]) -> list[str]:
     entries = []
-    for key, headline, why_not_fixed in ended:
+    for facts, why_not_fixed in ended:
         label = "No longer an alert:" if why_not_fixed else "Resolved:"
-        entries.append(Entry(f"{label} {kind_of(key)}", f"{label} {headline}", why_not_fixed))
+        entries.append(Entry(f"{label} {facts.kind}", f"{label} {facts.headline}", why_not_fixed))
     return _paragraphs(entries)
 
 
@@ -86,5 +92,5 @@ def _of_one_kind(entries: Sequence[Entry]) -> Iterator[str]:
 
 
 def _one_line(text: str) -> str:
-    """A name with a line break could pass for a line of ours."""
+    """Remove line breaks, so that a name cannot pass for a line of the message."""
     return " ".join(text.split())

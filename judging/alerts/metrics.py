@@ -1,4 +1,4 @@
-"""Metrics for Prometheus. Each is read from the database, so every process of every server gives the same answer."""
+"""Metrics for Prometheus. They come from the database, so every server gives the same answer."""
 
 from collections import Counter
 from collections.abc import Iterator, Mapping
@@ -72,19 +72,26 @@ def _pools(survey: Survey) -> Iterator[GaugeMetricFamily]:
 
 
 def _queue(runners: tuple[Squad, ...], kinds: list[waits.Kind], now: datetime) -> Iterator[GaugeMetricFamily]:
-    """A job that several pools may judge counts in each."""
-    # Anybody can register a key with any tags.
+    """Yield the metrics of waiting jobs. A job that several pools may judge counts in each."""
+    # Leave out pending keys, because anybody can register a key with any tags.
     approved = [group for group in runners if group.approved or group.paused]
     pools = {DEFAULT_POOL}.union(*(group.pools for group in approved), *(kind.need.pools for kind in kinds))
-    waiting = {pool: [kind for kind in kinds if pool in kind.need.pools and not kind.paused] for pool in pools}
+    unpaused = [kind for kind in kinds if not kind.paused]
+    waiting = {pool: [kind for kind in unpaused if pool in kind.need.pools] for pool in pools}
     lengths = {pool: sum(kind.depth for kind in found) for pool, found in waiting.items()}
     ages = {pool: max((_age(kind.oldest, now) for kind in found), default=0) for pool, found in waiting.items()}
-    connected = {pool: sum(group.connected for group in runners if pool in group.pools) for pool in pools}
+    connected = dict.fromkeys(pools, 0)
+    for group in runners:
+        for pool in group.pools & pools:
+            connected[pool] += group.connected
     yield _labelled("queue_length", f"Waiting jobs; at most {queries.DEPTH_CAP + 1} of each lane and language.", "pool", lengths)
     yield _labelled("queue_oldest_wait_seconds", "Age of the oldest job that counts in the queue's length.", "pool", ages)
     yield _labelled("pool_runners", "Runners that answer and are given work.", "pool", connected)
     yield _gauge("jobs_paused", "Jobs that wait in paused lanes.", sum(kind.depth for kind in kinds if kind.paused))
-    blocked = {cause.name.lower(): sum(kind.depth for kind in kinds if kind.wait.first.obstacle is cause) for cause in sorted(LASTING)}
+    blocked = {}
+    for cause in LASTING:
+        depths = [kind.depth for kind in kinds if kind.wait.first.obstacle is cause]
+        blocked[cause.name.lower()] = sum(depths)
     yield _labelled("jobs_blocked", "Jobs that no runner can claim now.", "cause", blocked)
 
 
@@ -114,7 +121,8 @@ def _fleets() -> Iterator[GaugeMetricFamily]:
     loads = fleets.loads()
     demand = {load.name: load.demand for load in loads}
     members = {load.name: load.members for load in loads}
-    starting = Counter(pool for load in loads if load.lacks_members and not load.is_late for pool in load.pools)
+    in_time = [load for load in loads if load.lacks_members and not load.is_late]
+    starting = Counter(pool for load in in_time for pool in load.pools)
     meaning = "Workers that the fleet needs. If it needs any, paused and unwell members are added. At least 1 around a contest."
     yield _labelled("fleet_demand", meaning, "fleet", demand)
     yield _labelled("fleet_members", "Fleet members that answer and are not unwell or individually paused.", "fleet", members)

@@ -15,17 +15,21 @@ from judging.models import AlertPeriod, Incident, Installation, Lane
 MOST_KEPT = 10_000
 LONGEST_GAP = timedelta(minutes=5)
 AWAY = Kind("away", FixPage.RUNNERS, "a-runner-takes-no-work")
-"""No alert has this kind. `absences.py` keeps its periods."""
-IS_ABSENCE = Q(key__startswith=f"{AWAY.name} ")
+"""The kind of the periods that `absences.py` stores. No alert has it."""
+IS_ABSENCE = Q(kind=AWAY.name)
 _NUMBER = re.compile(r"\d+")
 
 
 def note_gap() -> None:
-    """A site that is down raises no alert. Call this before a watch notes its own time."""
+    """Store a period for the time in which no watch ran, because the site was down.
+
+    Call this before a watch stores its own time.
+    """
     unwatched = Installation.objects.select_for_update().filter(last_watch_at__lt=Clock() - LONGEST_GAP)
     for installation in unwatched:
         AlertPeriod.objects.create(
             key=NO_SERVER.key(),
+            kind=NO_SERVER.name,
             headline="The site was down, or did not look for alerts.",
             concerns=[],
             began_at=installation.last_watch_at or Clock(),
@@ -38,16 +42,21 @@ def _numbers(headline: str) -> list[int]:
 
 
 def without_numbers(words: str) -> str:
+    """Blank out numbers and durations, so that two wordings of one fault compare equal."""
     return re.sub(r"\d+( (s|min|h)\b)?", "0", words)
 
 
 def note_periods(found: Mapping[str, Alert], now: datetime) -> None:
-    """Follow the red incidents. Call it in the transaction that has stored those that were `found`."""
+    """Begin and end periods to match the red incidents.
+
+    Call this in the transaction that has stored the alerts that were `found`.
+    """
     red = set(Incident.objects.filter(red=True).values_list("key", flat=True))
     lasting = {period.key: period for period in AlertPeriod.objects.filter(~IS_ABSENCE, ended_at=None)}
     over = [period.id for key, period in lasting.items() if key not in red]
     alerts = [found[key] for key in sorted(red & found.keys())]
-    ids = {concern for alert in alerts for concern in alert.concerns if isinstance(concern, UUID)}
+    concerned = {concern for alert in alerts for concern in alert.concerns}
+    ids = {concern for concern in concerned if isinstance(concern, UUID)}
     pools_of_lanes = dict(Lane.objects.filter(id__in=ids).values_list("id", "pools"))
     begun = []
     for alert in alerts:
@@ -57,17 +66,27 @@ def note_periods(found: Mapping[str, Alert], now: datetime) -> None:
         if period and without_numbers(f"{period.headline} {period.cause}".rstrip()) == without_numbers(alert.words):
             _widen(period, alert, concerns, pools)
             continue
-        # Other words can name another contest, which the earlier one must not read.
+        # New words need a new period: they can name a contest that the earlier contest's jury must
+        # not learn of.
         if period:
             over.append(period.id)
-        facts = {"headline": alert.headline, "cause": alert.cause, "row": alert.row}
-        begun.append(AlertPeriod(key=alert.key, began_at=now, concerns=sorted(concerns), pools=sorted(pools), **facts))
+        period = AlertPeriod(
+            key=alert.key,
+            kind=alert.kind.name,
+            headline=alert.headline,
+            cause=alert.cause,
+            row=alert.row,
+            concerns=sorted(concerns),
+            pools=sorted(pools),
+            began_at=now,
+        )
+        begun.append(period)
     AlertPeriod.objects.bulk_create(begun)
     end_periods(over, now)
 
 
 def _widen(period: AlertPeriod, alert: Alert, concerns: set[str], pools: set[str]) -> None:
-    """Keep the highest numbers with their own cause, and all that the alert has concerned."""
+    """Update a period to the highest numbers so far, and to all that its alert has concerned."""
     worst = alert if _numbers(alert.headline) > _numbers(period.headline) else period
     facts = {
         "headline": worst.headline,

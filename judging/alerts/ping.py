@@ -1,4 +1,7 @@
-"""Call ASSIZE_PING_URL once a minute while the site can judge, so that a service outside notices when it cannot."""
+"""Call ASSIZE_PING_URL once a minute while the site can judge.
+
+A service outside then notices when the calls stop.
+"""
 
 from datetime import timedelta
 
@@ -19,7 +22,7 @@ SECONDS = 10
 
 
 def ping_if_due() -> None:
-    """Of any number of servers and cron, one calls."""
+    """Call the address if that is due. Only one of several servers and cron makes the call."""
     if not settings.PING_URL or availability.is_full(within=SECONDS):
         return
     is_due = Q(last_ping_at=None) | Q(last_ping_at__lte=Clock() - EVERY)
@@ -31,7 +34,7 @@ def ping_if_due() -> None:
 
 
 def _call() -> None:
-    # Not httpx, which logs the address. It is a secret.
+    # httpx would log the address, which is a secret.
     import http.client  # noqa: PLC0415 - slow, and most sites do not ping
     import urllib.request  # noqa: PLC0415
 

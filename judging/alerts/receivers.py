@@ -19,7 +19,7 @@ from judging.transactions import one_transaction
 
 log = structlog.get_logger()
 SEND_SECONDS = 15
-"""For all addresses together. Apprise's own limits are for each step of a connection."""
+"""The time limit for all addresses together. Apprise limits only each step of a connection."""
 ROOM_FOR_MARKUP = 0.9
 """Apprise adds escapes, and a service's limit counts them."""
 NTFY_BYTES = 4000
@@ -35,7 +35,7 @@ class Reached(Enum):
 
 
 class Message(NamedTuple):
-    """`kind` is one of Apprise's, by which services choose a colour."""
+    """A message to send. Services choose a colour by its `kind`."""
 
     title: str
     body: str
@@ -44,7 +44,7 @@ class Message(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Address:
-    """`number` is its place in the variable, from 1."""
+    """One address of ASSIZE_ALERT_URLS. `number` is its position there, from 1."""
 
     number: int
     url: str = field(repr=False)
@@ -55,9 +55,9 @@ class Address:
 
     @property
     def name(self) -> str:
-        """Return the service, and its server if it names one. Empty if Apprise cannot read it.
+        """Return the service's name and server, or nothing if Apprise cannot read the address.
 
-        Apprise's own hiding leaves paths and topics, which are often the secret.
+        Apprise's own way to hide secrets leaves paths and topics, which are often the secret.
         """
         service = self._service()
         if service is None:

@@ -15,7 +15,10 @@ SHORTEST_SECONDS, LONGEST_SECONDS = 1.0, 20.0
 
 
 class Recent(Generic[T]):
-    """One process's last answer of a function. Django's cache would copy it for each reader, which takes long too."""
+    """Keeps a function's last answer in this process.
+
+    Django's cache would copy the answer for each reader, which is slow too.
+    """
 
     def __init__(self, ask: Callable[[], T]) -> None:
         self._ask = ask

@@ -16,17 +16,17 @@ from judging.capacity.why_waiting import ABOUT_RUNNERS
 from judging.rules.states import Priority
 
 TOO_LONG, BEARABLE, LONG_WAIT = 300, 180, 600
-"""Seconds. A pool is behind from an expected wait that is too long, until it is bearable again."""
+"""Seconds. A pool is behind once the expected wait is too long, until it is bearable again."""
 SHORT_BURST = 40
-"""Seconds. A queue that is younger raises no alert, however long it is."""
+"""Seconds. A backlog that is younger than this raises no alert, however long it is."""
 FALLBACK_AFTER = 60
 """Seconds, as in judging/sql/fallbacks/fallback_jobs.sql."""
 FEWEST_VERDICTS = 3
 ARRIVALS_WITHIN = timedelta(minutes=3)
 MOST_OF_A_BURST = 3
-"""Of the jobs that one team sent within a minute, and of the team with the most.
+"""Only this many jobs count of a team's burst within a minute, and of the busiest team.
 
-Teams take turns, so the rest delay only that team.
+Teams take turns, so the other jobs delay only that team.
 """
 _OF_TEAMS = f"coalesce(sum(jobs) - greatest(max(jobs) - {MOST_OF_A_BURST}, 0), 0)::int"
 
@@ -85,9 +85,11 @@ SELECT mine.pool, mine.fallbacks, mine.is_left, found.* FROM firsts mine, LATERA
 
 @dataclass(frozen=True, slots=True)
 class Estimate:
-    """So many `runners` work off the jobs `ahead` of a new one. The latest `verdicts` each `took` so many seconds.
+    """The numbers from which a new job's wait follows.
 
-    Submissions of these `lanes` wait for their first verdict, and the oldest has `waited` so many seconds.
+    `runners` work off the jobs `ahead` of it. The latest `verdicts` each `took` this many seconds.
+    Submissions of the `lanes` wait for their first verdict, and the oldest has `waited` this many
+    seconds.
     """
 
     runners: float
@@ -125,12 +127,12 @@ class Estimate:
 
 @dataclass(slots=True)
 class Backlog:
-    """The jobs that wait in a pool: how many, and when the oldest was made. Only a queue that moves has an `estimate`."""
+    """How many jobs wait in a pool, and since when. Only a queue that moves has an `estimate`."""
 
     jobs: int = 0
     since: datetime | None = None
     going_last: int = 0
-    """Of those jobs, the rejudgings and jury solutions. A new job does not wait for them."""
+    """How many of the jobs are rejudgings or jury solutions. A new job does not wait for them."""
     estimate: Estimate | None = None
     has_claimable: bool = False
 
@@ -156,7 +158,10 @@ def backlogs(now: datetime, read_groups: ReadGroups = runner_groups) -> dict[str
 
 
 def _with_fallbacks(estimate: Estimate, fallbacks: list[str], read_groups: ReadGroups) -> Estimate:
-    """Count the fallback's idle workers too. If they stay idle beside old jobs while others work, they cannot take those jobs."""
+    """Add the fallbacks' idle workers to an estimate.
+
+    Workers that stay idle beside old jobs evidently cannot take those jobs, so they do not count.
+    """
     helpers = working(group for name in fallbacks for group in ready_helpers(name, read_groups()))
     idle = sum(group.workers for group in helpers if group.sample.granted is None)
     if estimate.runners and estimate.waited > BEARABLE:

@@ -1,4 +1,4 @@
-"""Whether runners are there for the work that contests are about to bring, by the claim's own rule."""
+"""Check whether runners could take the work that contests are about to bring."""
 
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Mapping
@@ -53,10 +53,10 @@ class ExpectedWork:
     is_trial: bool = False
     is_external: bool = False
     can_wait: bool = False
-    """It is homework or practice."""
+    """True for homework and practice."""
     start: datetime | None = None
     end: datetime | None = None
-    """Of its part, without extra time."""
+    """The times of the problem's part of the contest, without extra time."""
 
     @property
     def is_urgent(self) -> bool:
@@ -71,7 +71,7 @@ EXPECTED_WORK = StartupHook[Callable[[timedelta], Iterable[ExpectedWork]]]()
 COMING_CONTESTS = StartupHook[Callable[[], Iterable[tuple[str, list[str]]]]]()
 """Each returns the titles and pools of the contests that begin later, the next first."""
 PATIENT_LANES = StartupHook[Callable[[set[UUID]], Iterable[UUID]]]()
-"""Each returns those of some lanes that have homework or practice. If they are only slow, that wakes nobody."""
+"""Each gets lanes, and returns those with homework or practice. Their slowness is no alarm."""
 
 
 class Cover(NamedTuple):
@@ -94,7 +94,7 @@ class Sample(NamedTuple):
     has_languages: bool
     lacks_limit: bool
     in_any_pool: Work
-    """Stands for those of all pools."""
+    """Stands for the problems with these demands in all pools."""
 
 
 Covers = dict[tuple[ExpectedWork, str], Cover]
@@ -129,7 +129,7 @@ def covers_of(expected: Collection[ExpectedWork], samples: Mapping[UUID, Sample]
 
 
 def ask(works: Iterable[Work]) -> dict[Work, Cover]:
-    """Return the cover of each. One query for any number, and none for none."""
+    """Return why no runner would claim each work. This takes at most one query."""
     asked = set(works)
     if not asked:
         return {}
@@ -145,7 +145,7 @@ def ask(works: Iterable[Work]) -> dict[Work, Cover]:
 
 
 class Readiness(NamedTuple):
-    """Who would judge a lane's next submission. The fallback is asked only if the pool's own runners cannot."""
+    """The runners for a lane's next submission. The fallback is asked only if there are none."""
 
     connected: int
     at_zero: int
@@ -157,7 +157,10 @@ class Readiness(NamedTuple):
 
 
 def readiness_of(lanes: Collection[UUID]) -> dict[UUID, Readiness]:
-    """Return it for each lane that has a version. A lacking time limit or lacking tests are not the runners' fault."""
+    """Return the readiness of each lane that has a version.
+
+    A missing time limit or missing tests are ignored, because they are not the runners' fault.
+    """
     samples = samples_of(lanes)
     found = {}
     for work, wait in explain_coming(sample.work for sample in samples.values()).items():
@@ -187,7 +190,10 @@ def able_kinds(
             lane, needs = sample.in_any_pool
             asked[work] = [Work(lane, needs + name) for name in names or [""]]
     kinds = kinds_for({work for works in asked.values() for work in works})
-    return {one: {kind for work in works for kind in kinds[work]} for one, works in asked.items()}
+    able = {}
+    for problem, works in asked.items():
+        able[problem] = {kind for work in works for kind in kinds[work]}
+    return able
 
 
 def kinds_for(works: Collection[Work]) -> dict[Work, list[UUID]]:
@@ -198,7 +204,10 @@ def kinds_for(works: Collection[Work]) -> dict[Work, list[UUID]]:
 
 
 def samples_of(lanes: Collection[UUID]) -> dict[UUID, Sample]:
-    """Return a sample for each lane that has a version. A school's thousand problems need few."""
+    """Return a sample for each lane that has a version.
+
+    Similar lanes share one, to save queries.
+    """
     found = Lane.objects.filter(id__in=lanes).annotate(present=present_version_id(), has_limit=HAS_TIME_LIMIT)
     columns = (
         "id",

@@ -1,4 +1,4 @@
-"""Tell alerts what a fallback does for the work of contests, and for the jobs that wait."""
+"""Find what fallback pools do for the work of contests, and for the jobs that wait."""
 
 from collections.abc import Collection
 from uuid import UUID
@@ -26,18 +26,23 @@ def fallback_takes(work: Work, survey: Survey, *, is_waiting: bool = False) -> b
 
 
 def helps_with(lanes: Collection[UUID | str], survey: Survey) -> list[Help]:
-    """Return what fallbacks do for these lanes: for their work that has no runner, or else for all of it."""
+    """Return what fallbacks do for these lanes.
+
+    If some work has no runner, only that work counts.
+    """
     if not survey.fallbacks:
         return []
     coming, waiting = survey.once(_of_next_submissions), survey.once(_of_waiting_jobs)
-    of_heaps = [(heap.wait.lasting, waiting[heap.lane, heap.needs]) for heap in survey.heaps if heap.lane in lanes]
+    heaps = [heap for heap in survey.heaps if heap.lane in lanes]
+    of_heaps = [(heap.wait.lasting, waiting[heap.lane, heap.needs]) for heap in heaps]
     of_jobs = {each for _, helps in of_heaps for each in helps}
     in_vain = {pool for pool, hindrance in of_jobs if hindrance in HAS_FAILED and Help(pool, "") not in of_jobs}
 
     def for_next(work: Work) -> list[Help]:
         return [Help(pool, hindrance or (ONLY_NEW if pool in in_vain else "")) for pool, hindrance in coming[work]]
 
-    known = [(cover.obstacles, for_next(cover.work)) for (work, _), cover in survey.covers.items() if work.lane in lanes]
+    covers = [cover for (work, _), cover in survey.covers.items() if work.lane in lanes]
+    known = [(cover.obstacles, for_next(cover.work)) for cover in covers]
     known += of_heaps
     stopped = [each for obstacles, helps in known if obstacles for each in helps]
     return stopped or [each for _, helps in known for each in helps]

@@ -1,4 +1,4 @@
-"""Tell operators whether the fallback of a pool takes some work. judging/sql/fallbacks/fallbacks_for.sql decides it."""
+"""Tell operators whether a pool's fallback takes some work, as `judge_fallbacks_for` decides."""
 
 from collections import defaultdict
 from collections.abc import Iterable
@@ -20,7 +20,7 @@ HINDRANCES = {
 
 HAS_FAILED = frozenset({"failed", "out of tries"})
 ONLY_NEW = "only new"
-"""Stands for no hindrance, if the fallback has failed at the jobs that wait, and takes none of them."""
+"""Marks a fallback that would try new submissions, but has failed at all the waiting jobs."""
 
 _ONE_END = """
 SELECT t.head FROM judging_thread t WHERE t.lane_id = w.lane AND t.claimable AND t.head_needs BETWEEN w.needs AND w.needs
@@ -42,26 +42,30 @@ WHERE j.id = ANY (%s::uuid[]) AND (SELECT EXISTS (SELECT FROM runners_pool WHERE
 
 
 class Help(NamedTuple):
-    """A fallback, and the key in HINDRANCES of what keeps it from some work. That is empty if it takes the work."""
+    """A fallback pool. `hindrance` is a key of HINDRANCES, or empty if the pool takes the work."""
 
     pool: str
     hindrance: str
 
 
 def help_with(works: Iterable[tuple[UUID, str]], *, for_next: bool = False) -> dict[tuple[UUID, str], list[Help]]:
-    """Return the fallbacks of each lane with some needs: for its waiting jobs, or `for_next` submission. One query at most."""
+    """Return the fallbacks for each pair of a lane and needs, in at most one query.
+
+    The answer is about the waiting jobs, or with `for_next` about the next submission.
+    """
     asked = set(works)
     found = defaultdict(list)
     if asked:
         with connection.cursor() as cursor:
-            cursor.execute(_OF_WORKS, [[lane for lane, _ in asked], [needs for _, needs in asked], for_next, *_silence_limits()])
+            columns = [list(column) for column in zip(*asked, strict=True)]
+            cursor.execute(_OF_WORKS, [*columns, for_next, *_silence_limits()])
             for lane, needs, pool, hindrance in cursor.fetchall():
                 found[lane, needs].append(Help(pool, hindrance))
     return found
 
 
 def help_with_jobs(jobs: Iterable[UUID]) -> dict[UUID, list[Help]]:
-    """Return the fallbacks of each waiting job. One query, and none for none."""
+    """Return the fallbacks for each waiting job, in at most one query."""
     asked = list(jobs)
     found = defaultdict(list)
     if asked:

@@ -1,4 +1,4 @@
-"""How much work each fleet has, and whether it starts members for it. Autoscalers read the first from /metrics."""
+"""Measure each fleet's work for autoscalers, and notice a fleet that starts no member."""
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
@@ -25,7 +25,7 @@ AWAITED_POOLS = StartupHook[Callable[[], Iterable[str]]]()
 """Each returns the pools in which work is about to arrive. Their fleets keep a member ready."""
 
 MOST_COUNTED = 10_000
-"""Of the jobs with one lane, version and language. No fleet is larger."""
+"""The limit for jobs with one lane, version and language. No fleet is larger."""
 
 MEMORY_TRUSTED = timedelta(minutes=15)
 """The demand trusts a fleet's remembered abilities for this long after a join.
@@ -76,11 +76,14 @@ WHERE f.max_members IS NOT NULL ORDER BY f.name
 
 @dataclass(frozen=True, slots=True)
 class Load:
-    """A fleet's work. `members` answer, and are neither unwell nor paused alone.
+    """A fleet's work and members.
 
-    `paused` and `unwell` count the workers of those, and of members that cannot compile what waits.
+    `members` counts those that answer, and are neither unwell nor paused individually. `paused`
+    and `unwell` count the workers of the others. A member that cannot compile the waiting jobs
+    counts as unwell.
 
-    `is_asked`: work waits that only a new member might judge. `is_late`: it has had work and no member for too long.
+    `is_asked` is true if work waits that only a new member might judge. `is_late` is true if the
+    fleet has had work and no member for too long.
     """
 
     fleet: UUID
@@ -102,7 +105,7 @@ class Load:
         jobs = max(self.claimable + self.held, int(self.is_awaited or self.is_asked))
         if jobs == 0:
             return 0
-        # To an autoscaler, a member that takes no work is as good as any other.
+        # An autoscaler also counts the members that take no work, so ask for replacements.
         return jobs + self.paused + self.unwell
 
     @property
@@ -150,8 +153,10 @@ def _fallbacks_on_call() -> set[str]:
         return set()
     served = {pool for group in working(runner_groups()) for pool in group.sample.pools}
     dead = fallbacks.keys() - served
-    stopped = [work for work in expected_work(timedelta()) if work.is_running and not dead.isdisjoint(work.pools)]
-    patient = {lane for find in PATIENT_LANES for lane in find({work.lane for work in stopped})}
+    running = [work for work in expected_work(timedelta()) if work.is_running]
+    stopped = [work for work in running if not dead.isdisjoint(work.pools)]
+    lanes = {work.lane for work in stopped}
+    patient = {lane for find in PATIENT_LANES for lane in find(lanes)}
     patient |= {work.lane for work in stopped if work.is_trial}
     resting = set(Lane.objects.filter(id__in=patient, active=False).values_list("id", flat=True))
     pressing = [work for work in stopped if work.lane not in resting]
@@ -159,7 +164,10 @@ def _fallbacks_on_call() -> set[str]:
 
 
 def time_starts() -> None:
-    """Give each fleet that has work and no member a deadline for one. Until then, pages take its being at zero as normal."""
+    """Set a deadline for each fleet that has work but no member.
+
+    Until then, pages show no fault.
+    """
     with one_read():
         changed = [load for load in loads(most=1) if load.lacks_members != load.is_timed]
     for load in changed:

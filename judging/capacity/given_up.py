@@ -32,9 +32,9 @@ class GivenUp(NamedTuple):
     last_at: datetime
     lanes: frozenset[UUID] = frozenset()
     out_of_room: int = 0
-    """For so many of the jobs, the runners had too little memory."""
+    """The number of jobs for which the runners had too little memory."""
     reason: str = ""
-    """That of one of the jobs."""
+    """The reason why one of the jobs failed."""
     with_lost_file: int = 0
 
 
@@ -47,7 +47,10 @@ def unsettled(jobs: QuerySet[Job]) -> QuerySet[Job]:
 
 
 def given_up_lately(lanes: Iterable[UUID], now: datetime) -> tuple[GivenUp, ...]:
-    """Return those of the last day, and all in these lanes: a team of a running contest still waits for them."""
+    """Return the jobs that failed in the last day, and all that failed in these lanes.
+
+    A team of a running contest still waits for a verdict, however old its job is.
+    """
     return given_up(Q(finished_at__gt=now - GIVEN_UP_WITHIN) | Q(lane__in=list(lanes)))
 
 
@@ -77,7 +80,10 @@ def given_up(condition: Q) -> tuple[GivenUp, ...]:
 
 
 def _has_wrong_language(problem_type: str, props: str, extra: str) -> bool:
-    """A wrong language is the team's to mend. Our runner says so with a code; for others, the submission shows it."""
+    """Return True if the team chose a wrong language, which only the team can fix.
+
+    Our runner reports that with a code. For other runners, the submission shows it.
+    """
     if _member(extra, "cause") == WRONG_LANGUAGE:
         return True
     language = _member(props, "language")

@@ -44,7 +44,7 @@ FROM events, unnest(array_append(pools, '{ALL_POOLS}')) pool GROUP BY 1, 2
 
 @dataclass(slots=True)
 class History:
-    """A value for each step: the mean number of jobs without a verdict, verdicts a minute, and their median seconds."""
+    """A value for each step: the mean backlog, the verdicts a minute, and their median seconds."""
 
     backlog: list[float] = field(default_factory=lambda: [0] * STEPS)
     verdicts: list[float] = field(default_factory=lambda: [0] * STEPS)
@@ -55,7 +55,10 @@ class History:
 
 
 def histories(period: timedelta, now: datetime) -> dict[str, History]:
-    """Return the history of each pool that had jobs, and of ALL_POOLS. The jury's programs and private work are left out."""
+    """Return the history of each pool that had jobs, and of ALL_POOLS.
+
+    The jury's programs and private work are left out.
+    """
     seconds = period.total_seconds() / STEPS
     times: dict[str, Any] = {"since": now - period, "now": now, "slice": period / SLICES, "step": seconds}
     found: dict[str, History] = defaultdict(History)

@@ -10,7 +10,7 @@ from judging.rules.states import JobState
 
 
 def judged_at() -> Case:
-    """Return when a job's wait for a verdict ended, or NULL. If it brought none itself, a rejudge ends the wait."""
+    """Return when the job or a later rejudge gave its submission a verdict, or NULL."""
     later = Job.objects.filter(submission=OuterRef("submission"), attempt__gt=OuterRef("attempt"), state=JobState.COMPLETED)
     return Case(
         When(state=JobState.COMPLETED, then="finished_at"),
@@ -19,14 +19,17 @@ def judged_at() -> Case:
 
 
 def with_lease(results: QuerySet[Result]) -> QuerySet[Any]:
-    """Add the length of the `lease` that brought each. Leave out those of pruned jobs."""
+    """Add to each result the length of its `lease`. Leave out the results of pruned jobs."""
     lease = LeaseToken.objects.filter(token=OuterRef("token")).order_by()
     length = Subquery(lease.values(length=F("ended_at") - F("claimed_at")))
     return results.annotate(lease=length).filter(lease__isnull=False)
 
 
 def busy_seconds(result: Any) -> float:
-    """Return the lease, less the time for work that a team's job would not have had."""
+    """Return the length of a result's lease.
+
+    Work that a team's job would not have had is left out.
+    """
     seconds = result.lease.total_seconds()
     aside_ms = read_object(result.props).get("asideMs")
     if type(aside_ms) is int and 0 <= aside_ms < 1000 * seconds:

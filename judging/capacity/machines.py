@@ -32,13 +32,15 @@ class Machine(NamedTuple):
 
 
 def unpaused_runners() -> QuerySet[Runner]:
-    """Leave out those that an operator has paused or revoked, and so has dealt with."""
+    """Return the approved runners that no operator has paused."""
     return Runner.objects.filter(state=RunnerState.APPROVED, paused_at=None).order_by("name", "id")
 
 
 def machines_of(runners: QuerySet[Runner]) -> Iterator[Machine]:
+    """Yield enough of these runners' machines to show every difference between them."""
     declared = runners.exclude(versions={}, speed_ms=None)
-    # Of a kind, a sentence can name only the first, the fastest and the slowest.
+    # Read only the first, the fastest and the slowest runner of each kind, because a sentence can
+    # name no other.
     is_named = Q()
     for order in (["name"], ["speed_ms", "name"], [F("speed_ms").desc(nulls_last=True), "-name"]):
         is_named |= Q(id__in=declared.order_by("kind", *order).distinct("kind").values("id"))
@@ -52,6 +54,7 @@ def machines_of(runners: QuerySet[Runner]) -> Iterator[Machine]:
 
 
 def differences_of(machines: Sequence[Machine]) -> list[str]:
+    """Return a sentence for each difference in compilers, libraries or speed."""
     return [*_unequal_versions(machines), *_unequal_libraries(machines), *_unequal_speeds(machines)]
 
 
@@ -108,7 +111,7 @@ def _unequal_versions(machines: Sequence[Machine]) -> list[str]:
 
 
 def _unequal_libraries(machines: Sequence[Machine]) -> list[str]:
-    """Name what only some runners have. One that declares no list, as an older one, is left out."""
+    """Name the libraries that only some runners have. Runners that declare no list are left out."""
     lists: dict[str, dict[frozenset[str], str]] = defaultdict(dict)
     for machine in machines:
         for key, text in machine.versions.items():
@@ -141,7 +144,7 @@ class DeclaredJudge(NamedTuple):
 
 
 def declared_judges() -> dict[str, list[DeclaredJudge]]:
-    """Return them by problem type. A runner without a digest is left out."""
+    """Return, by problem type, the digest of the code with which each kind of runner judges it."""
     runners = Runner.objects.filter(
         state=RunnerState.APPROVED,
         paused_at=None,

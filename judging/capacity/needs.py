@@ -1,4 +1,4 @@
-"""Compare the workers that contests need at one time with those they have. Rows, panel, alert and API ask here."""
+"""Compare the workers that contests need at one time with the workers that they have."""
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -24,9 +24,10 @@ FORECASTS = StartupHook[Callable[[Collection[UUID]], Mapping[UUID, int]]]()
 
 @dataclass(frozen=True, eq=False)
 class Demand:
-    """A contest's problems that are open together in the same pools. The one with the fewest workers decides.
+    """A contest's problems that are open together in the same pools.
 
-    `serving` has the runners and fleets of those pools that could judge it, also if they are away.
+    `workers` is the number for the problem that has the fewest. `serving` has the runners and
+    fleets that could judge that problem, even if they are away.
     """
 
     works: list[ExpectedWork]
@@ -37,7 +38,7 @@ class Demand:
     helpful_kinds: set[UUID]
     """A runner of such a kind would raise the number of workers."""
     members: list[RunnerGroup]
-    """Those of its pools that could judge any of the problems, or are paused or unwell."""
+    """The runners of its pools that could judge any of the problems, or are paused or unwell."""
 
     @property
     def work(self) -> ExpectedWork:
@@ -46,7 +47,7 @@ class Demand:
 
 @dataclass(frozen=True)
 class Need:
-    """Demands of one moment, with the workers that they need together and those that take jobs."""
+    """Demands that overlap in time, with the workers that they need and have."""
 
     demands: list[Demand]
     needed: int
@@ -81,12 +82,12 @@ class Need:
 
     @property
     def fleets(self) -> list[RunnerGroup]:
-        """Return those that can start members."""
+        """Return the fleets that can start members."""
         return [group for group in self.serving if group.sample.is_fleet and status_of(group.sample) == "idle"]
 
     @property
     def most_workers(self) -> int:
-        """Count the workers once its fleets are full. A new member is like the present ones."""
+        """Count the workers once the fleets are full, if new members are like the present ones."""
         members = [group for group in working(self.serving) if group.sample.fleet_id]
         each = max((group.sample.workers for group in members), default=1)
         fleets = [group.sample for group in self.fleets]
@@ -94,7 +95,7 @@ class Need:
 
     @cached_property
     def offer(self) -> Offer | None:
-        """Offer what is lacking to the pool of the contest with the fewest workers."""
+        """Return the runners that the contest with the fewest workers could borrow."""
         if self.most_workers >= self.needed:
             return None
         demand = min(self.demands, key=lambda one: one.workers)
@@ -110,7 +111,10 @@ class Needs:
     """The demands of some work, and the forecasts of its contests."""
 
     def __init__(self, works: Sequence[ExpectedWork], survey: Survey, known: Mapping[UUID, int | None] | None = None) -> None:
-        """`known` has forecasts that need not be read again. Those contests count even as idle trial runs."""
+        """Read the forecasts that are not `known`.
+
+        A known contest counts even if it is an idle trial.
+        """
         self.survey = survey
         self._sums: dict[frozenset[Demand], Need] = {}
         pressing = {work.contest for work in survey.without_idle_trials(works)}.union(known or ())
@@ -132,7 +136,10 @@ class Needs:
         return [work for work in self.works if pool in work.pools and work.contest not in self.forecasts]
 
     def _worst(self, own: list[Demand]) -> Need | None:
-        """Return the need that lacks most, or else the largest. It can only rise when a contest starts."""
+        """Return the need that lacks most workers, or else the largest.
+
+        A need can only rise when a contest starts, so only those moments are compared.
+        """
         now = self.survey.now
         needs: list[Need] = []
         for moment in sorted({max(one.work.start or now, now) for one in self.demands}):
@@ -142,7 +149,10 @@ class Needs:
         return max(needs, key=lambda need: (need.lacking, need.needed), default=None)
 
     def _compared(self, own: list[Demand], others: list[Demand]) -> Iterator[Need]:
-        """Yield the need of all that share pools with these, and any other that could lack more."""
+        """Yield the need of all demands that share pools with `own`.
+
+        Also yield any group of demands that may lack more.
+        """
         pools = {pool for one in own for pool in one.work.pools}
         sharing = [one for one in others if not pools.isdisjoint(one.work.pools)]
         together = self._sum(sharing)
@@ -161,7 +171,7 @@ class Needs:
                 yield wider
 
     def _sum(self, demands: list[Demand]) -> Need:
-        """Return the same object again, so that its offer is made once."""
+        """Add up demands. Equal demands get the same object, so that its offer is computed once."""
         needed = sum(self.forecasts[contest] for contest in {one.work.contest for one in demands})
         serving = {group.ids[0]: group for one in demands for group in one.serving}
         need = Need(demands, needed, list(serving.values()), _workers(serving.values()), self.survey)
@@ -176,7 +186,10 @@ def present_needs(survey: Survey) -> Needs:
 
 @runners_lock()
 def left_short_by(change: Callable[[], object], *, within: timedelta) -> list[str]:
-    """Return a sentence for each contest that would lack more workers after a change, which is rolled back."""
+    """Try a change and roll it back.
+
+    Return a sentence for each contest that would lack more workers.
+    """
 
     def lacking() -> dict[tuple[str, UUID], int]:
         needs = Needs(expected_work(within), Survey())
@@ -193,7 +206,10 @@ def left_short_by(change: Callable[[], object], *, within: timedelta) -> list[st
 
 
 def demands_of(works: Sequence[ExpectedWork], survey: Survey) -> list[Demand]:
-    """Ask once about the problems of a demand that are alike, in each language that the contest names."""
+    """Group work into demands.
+
+    Similar problems share a query for each of the contest's languages.
+    """
     if not works:
         return []
     samples = survey.samples_of({work.lane for work in works})
@@ -202,7 +218,8 @@ def demands_of(works: Sequence[ExpectedWork], survey: Survey) -> list[Demand]:
         if work.lane in samples:
             grouped[work.contest, work.pools, work.start, work.end].append(work)
     asked = {key: _in_each_language(alike, samples) for key, alike in grouped.items()}
-    kinds = able_kinds([work for alike in asked.values() for one in alike for work in one], samples)
+    problems = [problem for alike in asked.values() for problem in alike]
+    kinds = able_kinds([work for in_languages in problems for work in in_languages], samples)
 
     groups = present(survey.groups)
     demands = []
@@ -224,7 +241,7 @@ def _in_each_language(works: list[ExpectedWork], samples: Mapping[UUID, Sample])
 
 
 def _demand(works: list[ExpectedWork], able: list[set[UUID]], members: list[RunnerGroup]) -> Demand:
-    """`able` has the kinds of runners for each problem and language."""
+    """Build a demand. `able` has the kinds of runners for each problem and language."""
     serving = [[group for group in members if group.sample.kind in kinds] for kinds in able]
     workers = [_workers(groups) for groups in serving]
     fewest = min(workers)

@@ -1,4 +1,4 @@
-"""Tell how long a job still waits: its place in the queue and an estimate from the latest verdicts, or why no runner can claim it."""
+"""Find a job's place in the queue and its expected wait, or why no runner can claim it."""
 
 import math
 from collections.abc import Iterable
@@ -16,7 +16,7 @@ from judging.models import Job
 from judging.rules.states import Priority
 
 MOST_AHEAD = 1000
-"""So many jobs are counted before one: each count costs the database a few of its pages a job."""
+"""At most this many earlier jobs are counted, because each costs the database a few pages."""
 
 LATEST_VERDICTS = 100
 LATELY_SECONDS = 120
@@ -77,8 +77,8 @@ _OBSTACLES = "SELECT job, judge_obstacles_of(job, %(silent)s, %(connected)s) FRO
 class Waiting:
     """A job's place in the queue, where 1 is judged next, and the seconds until its verdict.
 
-    With an `obstacle` no runner can claim it now, and there is no estimate. If claims step over it, it has no place either.
-    A job that only a fallback will take has none of the three.
+    With an `obstacle`, no runner can claim the job now, and there is no estimate. If claims skip
+    the job, it has no place either. A job that only a fallback will take has none of the three.
     """
 
     place: int | None
@@ -87,7 +87,7 @@ class Waiting:
 
 
 def waiting(job: Job) -> Waiting:
-    """Return the place of a queued job as of now: urgent jobs can still overtake it, and others may be withdrawn."""
+    """Return a queued job's present place. Urgent jobs can still overtake it."""
     found, has_other_pools = _among_rivals(job, confined=False)
     if found.seconds and has_other_pools:
         # The runners of a rival's other pools do nothing for the work that is confined to this job's.
@@ -111,7 +111,7 @@ def _among_rivals(job: Job, *, confined: bool) -> tuple[Waiting, bool]:
 
 
 def _left_to_fallback(stopped: dict[UUID, list[str]]) -> set[UUID]:
-    """Return those of some jobs with obstacles that a fallback will take."""
+    """Return the stopped jobs that a fallback will take."""
     lacking_runners = [job for job, causes in stopped.items() if ABOUT_RUNNERS.issuperset(causes)]
     return {job for job, helps in help_with_jobs(lacking_runners).items() if is_helped(helps)}
 
@@ -124,16 +124,19 @@ def obstacles_of(jobs: list[UUID]) -> dict[UUID, list[str]]:
 
 
 def waiting_of(jobs: Iterable[Job]) -> dict[UUID, Waiting]:
-    """Return the obstacle of each of a team's queued jobs that has one, and the place of the first of the others.
+    """Return the obstacles of a team's queued jobs, and the place of the first job that has none.
 
-    Each place costs a query, and a team can have a hundred submissions that wait. All obstacles cost one.
+    Only one place is computed, because each costs a query and a team can have a hundred jobs.
     """
     in_order = sorted(jobs, key=lambda job: (job.priority, job.place))
     if not in_order:
         return {}
     stopped = obstacles_of([job.id for job in in_order])
     helped = _left_to_fallback(stopped)
-    found = {job: Waiting(None, None, None if job in helped else Obstacle(causes[0])) for job, causes in stopped.items()}
+    found = {}
+    for job_id, causes in stopped.items():
+        obstacle = None if job_id in helped else Obstacle(causes[0])
+        found[job_id] = Waiting(None, None, obstacle)
     if first := next((job for job in in_order if job.id not in found), None):
         found[first.id] = waiting(first)
     return found

@@ -17,22 +17,26 @@ NOTICEABLE = 60
 
 @dataclass
 class PoolState:
-    """`groups` has fleets, their members, and keys that wait."""
+    """A pool's runners and backlog. `groups` includes fleets, their members and pending keys."""
 
     groups: list[RunnerGroup] = field(default_factory=list)
     backlog: Backlog = field(default_factory=Backlog)
     is_crowded_out: bool = False
-    """All its working runners are busy, and serve another pool that has a long queue."""
+    """True if all its working runners are busy, and also serve a pool that has a long queue."""
     is_left_to_fallback: bool = False
     stalls: list[Stall] = field(default_factory=list)
-    """Those of its runners."""
+    """The leases of its runners that make no progress."""
 
     def having(self, *statuses: str) -> list[RunnerGroup]:
         return [group for group in self.groups if status_of(group.sample) in statuses]
 
     @cached_property
     def counts(self) -> dict[str, int]:
-        return {status: sum(len(group) for group in self.having(status) if not group.sample.is_fleet) for status in STATUSES}
+        counts = {}
+        for status in STATUSES:
+            machines = [group for group in self.having(status) if not group.sample.is_fleet]
+            counts[status] = sum(map(len, machines))
+        return counts
 
     @property
     def absent(self) -> int:
@@ -41,13 +45,14 @@ class PoolState:
     @property
     def summary(self) -> str:
         counted = {status: f"{count} {status}" for status, count in self.counts.items() if count}
-        if judging := sum(len(group) for group in self.having("paused") if still_judges(group.sample)):
+        judging = sum(len(group) for group in self.having("paused") if still_judges(group.sample))
+        if judging:
             counted["paused"] += f", {judging} still judging"
         return ", ".join(counted.values()) or ("at zero" if self.working else "no runner")
 
     @property
     def approved(self) -> int:
-        """Count its approved runners, of which a fleet is one."""
+        """Count its approved runners. A fleet counts as one."""
         return sum(len(group) for group in self.having(*STATUSES) if group.sample.fleet_id is None)
 
     @property
@@ -64,7 +69,7 @@ class PoolState:
 
     @property
     def wait(self) -> int | None:
-        """Return the seconds that a new job would wait for a runner, or None if nothing tells."""
+        """Return the seconds that a new job would wait for a runner, or None if that is unknown."""
         if self.is_stuck:
             return None
         if self.backlog.estimate:
@@ -88,7 +93,8 @@ def pool_states(survey: Survey) -> dict[str, PoolState]:
         for stall in stalls(survey):
             for pool in stall.lease.runner.pools & found.keys():
                 found[pool].stalls.append(stall)
-    for pool in _left_to_fallback({pool for pool, state in found.items() if state.working}, survey):
+    served = {pool for pool, state in found.items() if state.working}
+    for pool in _left_to_fallback(served, survey):
         found[pool].is_left_to_fallback = True
     crowded = {pool for pool, state in found.items() if (state.wait or 0) >= NOTICEABLE}
     for state in found.values():
@@ -98,7 +104,7 @@ def pool_states(survey: Survey) -> dict[str, PoolState]:
 
 
 def _left_to_fallback(served: set[str], survey: Survey) -> set[str]:
-    """Return the pools of the contests that have no working runner, but a fallback that takes their next submission."""
+    """Return the pools whose contests only a fallback would judge."""
     covers = {work: survey.covers.get((work, "")) for work in survey.expected if served.isdisjoint(work.pools)}
     helped = [work for work, cover in covers.items() if cover and fallback_takes(cover.work, survey)]
     return {pool for work in helped for pool in work.pools}

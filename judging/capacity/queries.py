@@ -1,4 +1,7 @@
-"""Queries of the operators' pages. Each is bounded for a queue of any size."""
+"""Queries about runners and jobs for the operators' pages.
+
+Each is bounded for a queue of any size.
+"""
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
@@ -28,11 +31,11 @@ QUIET = timedelta(minutes=10)
 QUIET_CAP = 100
 JUDGED_CAP = 20_000
 GIVEN_UP_WITHIN = timedelta(days=1)
-"""Older ones may belong to a contest whose results are published."""
+"""Older failed jobs may belong to a contest whose results are published."""
 _PRIVATE_TYPES = ", ".join(f"'{name}'" for name in PRIVATE_WORK)
 PRIVATE_LANES = f"SELECT id FROM judging_lane WHERE problem_type IN ({_PRIVATE_TYPES})"
 
-# (SELECT judge_now()): asked once. As it stands it would be asked for every row, and no index could serve.
+# The subquery reads the clock once. A plain call would run for every row, and could use no index.
 _COUNTS = f"""
 SELECT (SELECT count(*) FROM (SELECT 1 FROM judging_job WHERE state = 'running' LIMIT 10001) r),
        (SELECT count(*) FROM runners_runner WHERE state = 'pendingApproval'),
@@ -42,7 +45,8 @@ FROM (SELECT state, lane_id FROM judging_job WHERE finished_at > (SELECT judge_n
       ORDER BY finished_at DESC LIMIT {JUDGED_CAP}) f
 WHERE state = 'failed'
 """
-# One statement: a sample that was paused between two would speak wrongly for all the others.
+# This is one statement, because a sample that was paused between two statements would misrepresent
+# its group.
 _GROUPS = """
 SELECT u.id, u.kind, u.name, u.state, u.paused_at, u.tags, u.problem_types, u.external, u.features, u.fault, u.broken_languages,
     u.product, u.version, u.fleet_id, u.max_members, u.member_due_at, u.joined_at, u.registered_at, u.last_seen_at, judge_now() AS now, g.*,
@@ -58,9 +62,10 @@ JOIN runners_runner u ON u.id = g.ids[1]::uuid ORDER BY u.name
 
 @dataclass(frozen=True, slots=True)
 class RunnerGroup:
-    """Runners of one kind (judging/sql/runners/set_kind.sql) that are equally busy or silent, and have as many workers.
+    """Runners of one kind that are equally busy or silent, and have the same number of workers.
 
-    `sample` is any one of them, as if read `with_contact`. The lists have one order. A fleet is alone in its group.
+    `sample` is any one of them, as if read `with_contact`. The three lists have the same order. A
+    fleet is alone in its group.
     """
 
     sample: Any
@@ -86,7 +91,7 @@ class RunnerGroup:
 
 @dataclass(frozen=True, slots=True)
 class Counts:
-    """Numbers of the whole installation at `now`, by the database's clock; `failed` in the last hour, `failed_private` among them."""
+    """Numbers of the whole site. `failed` covers the last hour, and includes `failed_private`."""
 
     running: int
     pending: int
@@ -128,7 +133,8 @@ def _has_successor() -> Case:
         last_seen_at__gte=OuterRef("registered_at"),
     )
     is_single = Q(fleet=None, state=RunnerState.APPROVED) & ~IS_FLEET
-    # Asked first and once: comparing each of a thousand runners with all others takes a second.
+    # Check this first, because comparing each of a thousand runners with all others takes a
+    # second.
     shared_names = Runner.objects.order_by().values("name").annotate(keys=Count("*")).filter(keys__gt=1).values("name")
     return Case(
         When(~Q(name__in=shared_names), then=False),
@@ -139,7 +145,7 @@ def _has_successor() -> Case:
 
 
 def answers(runner: Any) -> bool:
-    """Return whether a runner that was read `with_contact` answers. Every page asks this, or `is_silent` about the holder of a job."""
+    """Return True if a runner that was read `with_contact` answers. Every page uses this rule."""
     if runner.is_fleet:
         return bool(runner.members_answering)
     return bool(runner.is_heard and runner.state != RunnerState.REVOKED)
@@ -165,7 +171,10 @@ def squads(groups: Iterable[RunnerGroup] | None = None) -> tuple[Squad, ...]:
 
 
 def counted_as(runner: Any) -> Iterator[str]:
-    """Yield the numbers of its squad in which a runner counts. A fleet counts only while no member does so for it."""
+    """Yield the fields of `Squad` in which a runner counts.
+
+    A fleet counts only while it has no member.
+    """
     if runner.is_fleet:
         yield from _fleet_counted_as(runner)
     elif has_gone(runner) or has_stopped_asking(runner):
@@ -210,13 +219,13 @@ def has_stopped_asking(runner: Any) -> bool:
 
 
 def asking_for_approval() -> QuerySet[Runner]:
-    """Return the pending keys but those of `has_stopped_asking`."""
+    """Return the pending keys, except those that have stopped asking."""
     pending = Runner.objects.filter(state=RunnerState.PENDING)
     return pending.alias(is_heard=_is_heard()).filter(Q(last_seen_at=None) | Q(is_heard=True))
 
 
 def silent_namesakes(names: Iterable[Any]) -> QuerySet[Runner]:
-    """Return the approved single runners with one of these names that are not connected, and were not replaced yet."""
+    """Return the approved single runners with these names that are silent and not yet replaced."""
     runners = Runner.objects.filter(~IS_FLEET, name__in=names, state=RunnerState.APPROVED, fleet=None)
     return with_contact(runners).filter(is_heard=False, has_successor=False).order_by(BY_NAME)
 
@@ -236,20 +245,20 @@ def given_up(runner: UUID | None = None) -> QuerySet[Job]:
 
 
 def counts() -> Counts:
-    """The few numbers that are exact."""
+    """Return the site's numbers, in one query."""
     with connection.cursor() as cursor:
         cursor.execute(_COUNTS)
         return Counts(*cursor.fetchone())
 
 
 def running() -> list[Job]:
-    """Held jobs, those whose lease ends first in front."""
+    """Return the running jobs, in the order in which their leases expire."""
     held = Job.objects.filter(state=JobState.RUNNING).select_related("lane__problem", "submission", "runner")
     return list(held.annotate(now=Clock()).order_by("lease_until")[:RUNNING_CAP])
 
 
 def quiet_leases(now: datetime) -> list[LeaseToken]:
-    """Return the oldest leases that are kept, but have finished no test for a long time, since their `moved_at`."""
+    """Return the oldest live leases that have finished no test since their `moved_at`."""
     since = now - QUIET
     held = LeaseToken.objects.filter(ended_at=None, job__lease_until__gt=now, job__lane__external=False, runner__state=RunnerState.APPROVED)
     # Only the lease that `give_way` has noted excuses a job: the runner's other workers say nothing about it.

@@ -17,7 +17,7 @@ STATUSES = ("busy", "idle", *ABSENT)
 
 
 class State(NamedTuple):
-    """`tone` is the badge's colour. `detail` is a line below it."""
+    """A badge's words and colour, and the line below it."""
 
     words: str
     tone: str
@@ -25,7 +25,7 @@ class State(NamedTuple):
 
 
 def state_of(runner: Any) -> State:
-    """Return the first that holds of a runner that was read `with_contact`."""
+    """Return the state of a runner that was read `with_contact`."""
     if runner.state == RunnerState.PENDING:
         detail = "" if answers(runner) else "It has stopped asking."
         return State("waiting for approval", "warn", detail)
@@ -73,7 +73,10 @@ def _of_answering(runner: Any) -> State:
 
 
 def status_of(runner: Any) -> str:
-    """Return one of STATUSES for an approved runner. A fleet that can take work is idle: its members hold the jobs."""
+    """Return one of STATUSES for an approved runner.
+
+    A working fleet is idle, as its members hold the jobs.
+    """
     if runner.state != RunnerState.APPROVED:
         return runner.state
     if runner.paused_at is not None:
@@ -91,24 +94,27 @@ def present(groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:
 
 
 def working(groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:
-    """Keep the runners that take jobs. A fleet's members do so for it."""
+    """Return the runners that take jobs. These include a fleet's members, but not the fleet."""
     machines = [group for group in groups if not group.sample.is_fleet]
     return [group for group in machines if status_of(group.sample) in {"busy", "idle"}]
 
 
 def helpers_in(fallback: str, groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:
-    """Return the runners and fleets that may help, whether they answer or not."""
+    """Return a fallback's runners and fleets that may help, whether they answer or not."""
     members = [group for group in groups if fallback in group.sample.pools and group.sample.state == RunnerState.APPROVED]
     return [group for group in members if group.sample.paused_at is None and not group.sample.lacks_sandbox]
 
 
 def ready_helpers(fallback: str, groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:
-    """Return those of `helpers_in` that take jobs now, or will start a member."""
+    """Return a fallback's runners that take jobs now, and its fleets that will start a member."""
     return [group for group in helpers_in(fallback, groups) if status_of(group.sample) in {"busy", "idle"}]
 
 
 def by_name(groups: Iterable[RunnerGroup]) -> dict[str, Any]:
-    """Return each runner's id with its group's sample. As with BY_NAME, hall-2 comes before hall-10."""
+    """Return each runner's id with its group's sample.
+
+    They are sorted by name, with hall-2 before hall-10.
+    """
     runners = []
     for group in groups:
         for key, name in zip(group.ids, group.names, strict=True):

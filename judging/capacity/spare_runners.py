@@ -34,12 +34,16 @@ DISTRUSTED = StartupHook[Callable[[Survey], Iterable[UUID]]]()
 """Each returns runners whose verdicts are in doubt."""
 RETAG = "runners.retag_runner"
 MOST_PROPOSED = 50
-"""Their ids must fit into an address."""
+"""The ids of the offered runners must fit into an address."""
 
 
 @dataclass(frozen=True, slots=True)
 class Offer:
-    """`workers` is by the id of each runner or fleet to retag. `fleets` has the latter's names."""
+    """Runners of the pool `donor` that `pool` could borrow.
+
+    `workers` has the number of workers by the id of each runner or fleet. `fleets` has the fleets'
+    names.
+    """
 
     pool: Pool
     donor: str
@@ -79,8 +83,8 @@ def offer_for(
 ) -> Offer | None:
     """Return some of the `able` runners, from the pool that can best spare them.
 
-    A pool with a contest gives no more workers than are `lacking`. Nor do others, without `takes_all`.
-    `works` are those of the lanes, if their contests have not begun.
+    A pool with a contest gives no more workers than are `lacking`. With `takes_all`, other pools
+    give all their runners. Pass the lanes' `works` if their contests have not begun.
     """
     outside = by_name(group for group in working(able) if pool not in group.sample.pools)
     row = Pool.objects.filter(name=pool).first() if outside else None
@@ -95,7 +99,7 @@ def offer_for(
 
     offers: dict[str, Counter[str]] = defaultdict(Counter)
     left = {donor: dict(surplus) for donor in donors}
-    # One that serves several pools, as a lent one does, has less time to spare.
+    # Runners that serve several pools come last, because they have less time to spare.
     for key, runner in sorted(outside.items(), key=lambda item: len(item[1].pools)):
         unit, in_use = str(runner.fleet_id or key), runner.pools & surplus.keys()
         # A fleet is lent whole, so it would leave its contest nothing.
@@ -147,12 +151,17 @@ def lacked_languages(runners: Sequence[Any], works: Sequence[ExpectedWork], surv
         if work.lane in samples and samples[work.lane].has_languages:
             own = [group.sample for group in present(survey.groups) if not group.sample.pools.isdisjoint(work.pools)]
             wanted.update(work.languages or (name for runner in own for name in runner.languages or ()))
-    lacked = [name for name in wanted if runners and not any(_has_language(runner, name) for runner in runners)]
+    if not runners:
+        return ""
+    lacked = [name for name in wanted if not any(_has_language(one, name) for one in runners)]
     return listed(sorted(set(map(language_title, lacked)))) if lacked else ""
 
 
 def _has_language(runner: Any, name: str) -> bool:
-    """A runner that declares no languages is given all."""
+    """Return True if the runner has the language.
+
+    A runner that declares no languages gets them all.
+    """
     if name in (*(runner.missing_languages or ()), *runner.withdrawn):
         return False
     return runner.languages is None or name in runner.languages
@@ -166,7 +175,7 @@ def _failing_at_waiting_jobs() -> list[UUID]:
 
 
 def _barred(survey: Survey) -> set[str]:
-    """Return the runners that are never offered. One such member bars its fleet."""
+    """Return the runners that are never offered. One such member bars its whole fleet."""
     distrusted = [runner for find in DISTRUSTED for runner in find(survey)]
     barred = set(map(str, [*distrusted, *held_back_runners(), *_failing_at_waiting_jobs(), *blamed_runners(recent_leases())]))
     for group in survey.groups:
@@ -179,9 +188,11 @@ def _barred(survey: Survey) -> set[str]:
 
 
 def _surplus(pool: str, donors: set[str], lanes: Collection[UUID], survey: Survey) -> dict[str, float]:
-    """Return the workers that each pool in use can spare, beyond those it shares already."""
+    """Return the workers that each pool in use can spare, beyond those that it shares already."""
     helped = {name: fallback for name, fallback in survey.fallbacks.items() if fallback in donors and name != pool}
-    needed = {name: need for find in NEEDED_WORKERS for name, need in find(donors | helped.keys(), lanes).items()}
+    needed: dict[str, float] = {}
+    for find in NEEDED_WORKERS:
+        needed |= find(donors | helped.keys(), lanes)
     surplus = {name: -need for name, need in needed.items()}
     for name, fallback in helped.items():
         if kept := _kept_for(name, needed.get(name, 0), survey):
@@ -194,7 +205,7 @@ def _surplus(pool: str, donors: set[str], lanes: Collection[UUID], survey: Surve
 
 
 def _kept_for(pool: str, needed: float, survey: Survey) -> float:
-    """Return the workers that a pool lacks, which its fallback keeps. It keeps all while the pool has a long queue."""
+    """Return how many workers a fallback must keep for this pool: all while its queue is long."""
     state = survey.once(pool_states)[pool]
     if (state.wait or 0) > FALLBACK_AFTER or (state.backlog.has_claimable and not state.working and not needed):
         return math.inf

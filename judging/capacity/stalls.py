@@ -26,6 +26,7 @@ class Stall(NamedTuple):
 
 
 def stalls(survey: Survey) -> Iterator[Stall]:
+    """Yield the leases without progress. A team's job is red if it is late or unusually long."""
     longest = survey.once(_longest_by_lane)
     for lease in survey.quiet_leases:
         seconds, known = (survey.now - lease.claimed_at).total_seconds(), longest[lease.job.lane]
@@ -35,7 +36,7 @@ def stalls(survey: Survey) -> Iterator[Stall]:
 
 
 def mark_stalled(runners: Iterable[Any], found: Iterable[Stall]) -> None:
-    """Colour the `standing` of each busy runner that holds such a lease."""
+    """Colour the badge of each busy runner that holds a stalled lease."""
     worst = {stall.lease.runner_id: stall for stall in sorted(found, key=lambda stall: stall.is_red)}
     for runner in runners:
         if runner.id in worst and runner.standing.tone == "busy":

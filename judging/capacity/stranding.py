@@ -1,4 +1,4 @@
-"""Find by trial what a change to runners or pools would leave without a runner."""
+"""Try a change to runners or pools, and find the work that it would leave without a runner."""
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator
@@ -20,7 +20,7 @@ from judging.text import listed
 from judging.transactions import joint_transaction
 
 AWAY = frozenset({Obstacle.NONE_CONNECTED, Obstacle.UNWELL})
-"""A runner would take the work, and may come back by itself."""
+"""With these obstacles, a suitable runner exists and may come back by itself."""
 UNMATCHED = frozenset({Obstacle.NO_TYPE, Obstacle.NO_FLAG, Obstacle.NO_POOL, Obstacle.ALL_PAUSED})
 UNFIT = frozenset({Obstacle.NO_LANGUAGE, Obstacle.TOO_OLD, Obstacle.NO_SANDBOX})
 
@@ -68,9 +68,11 @@ def stranded_by(change: Callable[[], object], *, within: timedelta = SOON) -> li
         if not is_named and is_worse(work.lane, waiting_before[work], waiting_after[work]):
             of_waiting.add(_of_waiting(lanes[work.lane]))
             worse.append(work)
-    # A confirmation holds for the sentences in their order, and the queue's own order changes with each claim.
+    # Sort them: a confirmation depends on the order of the sentences, and the queue's order
+    # changes with each claim.
     sentences += sorted(of_waiting)
-    if note := fallback_words(each for work in worse for each in helps.get(work, ())):
+    note = fallback_words(each for work in worse for each in helps.get(work, ()))
+    if note:
         sentences.append(note)
     for pool, fallback in sorted(fallbacks.items()):
         if readiness_after[fallback] < readiness_before[fallback]:

@@ -1,4 +1,4 @@
-"""The facts that several sources of alerts share. Each is read once, when it is first used."""
+"""The facts that pages and checks share. Each is read once, when it is first used."""
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
@@ -28,7 +28,10 @@ class Survey:
     _answers: dict[object, Any] = field(default_factory=dict)
 
     def once(self, read: Callable[["Survey"], T]) -> T:
-        """Keep a fact whose module stands above this one."""
+        """Call `read` only once for this survey.
+
+        Modules that import this one cache their facts so.
+        """
         if read not in self._answers:
             self._answers[read] = read(self)
         answer: T = self._answers[read]
@@ -51,13 +54,13 @@ class Survey:
         return fallback_names()
 
     def without_idle_trials(self, works: Sequence[ExpectedWork]) -> list[ExpectedWork]:
-        """A trial run, such as the example, needs no runner while nothing of it waits."""
+        """Leave out trial runs, such as the example, while none of their jobs waits."""
         trials = {work.lane: work.contest for work in works if work.is_trial}
         waiting = {trials.get(heap.lane) for heap in self.heaps} if trials else set()
         return [work for work in works if not work.is_trial or work.contest in waiting]
 
     def samples_of(self, lanes: set[UUID]) -> dict[UUID, Sample]:
-        """Read them again only for other lanes."""
+        """Return the lanes' samples, and read them only if a lane is new."""
         if not lanes <= self._samples.keys():
             self._samples = samples_of(lanes)
         return self._samples

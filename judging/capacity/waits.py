@@ -1,4 +1,7 @@
-"""Why waiting work is not being judged: the answer of judging/sql/matching/obstacles.sql, with the runners that it is about."""
+"""Explain why work waits.
+
+`judge_obstacles` finds the causes, and this adds the runners involved.
+"""
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -68,7 +71,10 @@ LANGUAGE_AT = 37
 
 
 class Work(NamedTuple):
-    """The jobs of a lane that have the same needs (judging/sql/needs.sql). All of them wait for the same reason."""
+    """The jobs of a lane that have the same needs (judging/sql/needs.sql).
+
+    They all wait for the same reason.
+    """
 
     lane: UUID
     needs: str
@@ -85,9 +91,10 @@ class Work(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Heap:
-    """The next jobs of threads that are one `Work`: how many, since when the oldest waits, and why. A `depth` past DEPTH_CAP means more.
+    """The claimable jobs of one `Work`: how many wait, since when, and why.
 
-    `oldest_of_teams` leaves out rejudgings and the jury's own programs.
+    A `depth` above DEPTH_CAP means that there are more. `oldest_of_teams` leaves out rejudgings
+    and the jury's own programs.
     """
 
     lane: UUID
@@ -100,7 +107,7 @@ class Heap:
 
 @dataclass(frozen=True, slots=True)
 class Kind:
-    """Waiting work of one kind that waits for one reason: how much (`more`: at least that), and since when the oldest waits."""
+    """Heaps that wait for the same reason. With `more`, their `depth` is only a lower bound."""
 
     wait: Wait
     depth: int
@@ -136,7 +143,7 @@ def silence_limits() -> dict[str, Any]:
 
 
 def explain(works: Iterable[Work], read_groups: ReadGroups = runner_groups) -> dict[Work, Wait]:
-    """Return why each would wait now. Two queries for any number, and none for none."""
+    """Return why each work would wait now. This takes at most two queries."""
     asked = list(set(works))
     if not asked:
         return {}
@@ -149,7 +156,10 @@ def explain(works: Iterable[Work], read_groups: ReadGroups = runner_groups) -> d
 
 
 def explain_coming(works: Iterable[Work], read_groups: ReadGroups = runner_groups) -> dict[Work, Wait]:
-    """Do what `explain` does, for submissions that nobody has sent yet. A hold says nothing about their runners."""
+    """Explain the wait of future submissions.
+
+    Holds are left out, as they say nothing about runners.
+    """
     waits = explain(works, read_groups)
     return {work: replace(wait, lasting=without_holds(wait.lasting)) for work, wait in waits.items()}
 
@@ -210,7 +220,7 @@ def _heap_rows(lanes: Iterable[UUID] | None) -> list[tuple[Any, ...]]:
 
 
 def kinds(waiting: Iterable[Heap] | None = None) -> list[Kind]:
-    """Return these heaps, or all, by kind and reason, the longest waiting first."""
+    """Group these heaps, or all, by their need and reason, the longest waiting first."""
     alike: dict[tuple[Need, tuple[Why, ...]], list[Heap]] = defaultdict(list)
     for heap in heaps() if waiting is None else waiting:
         alike[heap.wait.need, tuple(heap.wait.reasons())].append(heap)
@@ -223,7 +233,7 @@ def _kind(found: list[Heap]) -> Kind:
 
 
 def waits_of(jobs: Iterable[Job]) -> dict[UUID, Wait]:
-    """Return why each queued one of these jobs waits, as obstacles_of.sql decides it. The jobs come with their thread."""
+    """Return why each of these jobs waits, if it is queued. Read the jobs with their threads."""
     queued = [job for job in jobs if job.state == JobState.QUEUED]
     if not queued:
         return {}
@@ -249,7 +259,10 @@ def takers_of(job: Job) -> Strength:
 
 
 def taken_by(runners: Iterable[UUID], waiting: Sequence[Heap]) -> dict[Work, bool]:
-    """Return the work of which these runners could take some once they are approved, and whether they could take all of it."""
+    """Return the work that these runners could take once they are approved.
+
+    Its value is True if they could take all of it.
+    """
     values: dict[str, Any] = {
         "runners": list(runners),
         "lanes": [heap.lane for heap in waiting],
@@ -268,7 +281,10 @@ def in_thread(job: Job) -> Obstacle | None:
 
 
 def why(jobs: Iterable[Job]) -> dict[UUID, list[Why]]:
-    """Return all reasons of each queued one of these jobs, which come with their thread. Four queries, none if nothing is queued."""
+    """Return all reasons why each queued job waits, in four queries.
+
+    Read the jobs with their threads.
+    """
     listed = list(jobs)
     waits = waits_of(listed)
     found = {job.id: waits[job.id].reasons(in_thread(job)) for job in listed if job.id in waits}

@@ -1,4 +1,4 @@
-"""PURE: the causes of a wait, and words for them that an operator can act on. judging/sql/matching/obstacles.sql decides which hold."""
+"""The causes of a wait, and sentences about them for operators. This needs no database."""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
@@ -96,14 +96,20 @@ WAITS_FOR = {
     Obstacle.ALL_PAUSED: WaitsFor.RUNNER,
 }
 ABOUT_RUNNERS = frozenset(obstacle for obstacle, what in WAITS_FOR.items() if what in {WaitsFor.RUNNER, WaitsFor.LANGUAGE})
-"""More runners would remove these. They are about the pool's own, so they stay visible while a fallback helps."""
+"""More runners would remove these.
+
+They concern the pool's own runners, even if a fallback helps.
+"""
 LASTING = frozenset(WAITS_FOR)
 """While one of these holds, no runner can claim the job. The others end as the queue moves on."""
 HOLDS = frozenset({Obstacle.DOUBT, Obstacle.TRIAL})
 URGENT = LASTING - {Obstacle.DRAINING, Obstacle.TRIAL}
 """The causes that pages show in red."""
 STEPPED_OVER = HOLDS | frozenset({Obstacle.MISSING_FILE, Obstacle.NO_TESTS, Obstacle.NO_LIMIT, Obstacle.TOO_OLD, Obstacle.NO_LANGUAGE})
-"""Under these causes, later jobs of the same lane go first. Under the other lasting ones, the whole line stands still."""
+"""With these causes, later jobs of the lane go first.
+
+With other lasting ones, the lane stands still.
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,11 +123,13 @@ class Need:
 
 @dataclass(frozen=True, slots=True)
 class Squad:
-    """Runners that declare the same and serve the same pools, counted.
+    """The numbers of runners that declare the same abilities and serve the same pools.
 
-    `connected` and `idle` are among the approved, of which those that are `paused` are no part; `pending` wait for approval.
-    `resumable` are the paused that answer. `at_zero` are the approved fleets that have no member and will start one for work.
-    `unwell` are the approved that answer, but claim nothing. They do not count as connected.
+    `approved` leaves out the `paused` runners, and includes the `connected`, `idle` and `unwell`
+    ones. An unwell runner answers but claims nothing, so it does not count as connected.
+
+    `resumable` counts the paused runners that answer, and `pending` those that wait for approval.
+    `at_zero` counts the fleets that have no member, and will start one for work.
     """
 
     problem_types: frozenset[str]
@@ -158,7 +166,11 @@ class Strength:
 
 @dataclass(frozen=True, slots=True)
 class Candidate:
-    """Equal runners that match the lane. `fits` is judge_fits' answer, and `counted` has the numbers of `Strength` that each is in."""
+    """Equal runners that match the lane.
+
+    `fits` is the answer of `judge_fits`. `counted` names the fields of `Strength` in which they
+    count.
+    """
 
     ids: Sequence[str]
     names: Sequence[str]
@@ -194,7 +206,7 @@ class Wait:
     """True if a runner had too little memory for it. The candidates are the larger ones."""
 
     def reasons(self, in_thread: Obstacle | None = None) -> list[Why]:
-        """Return everything that keeps it waiting, what must be mended first in front."""
+        """Return every reason for the wait. The one to fix first comes first."""
         found = [*self.lasting, *filter(None, [in_thread])]
         if self.able.connected and not self.able.idle:
             found.append(Obstacle.ALL_BUSY)
@@ -215,7 +227,7 @@ def without_holds(causes: Iterable[str]) -> tuple[Obstacle, ...]:
 
 
 def strength(need: Need, squads: Iterable[Squad]) -> Strength:
-    """The runners that may take this work, added up over squads."""
+    """Add up the runners of all squads that may take this work."""
     match = [squad for squad in squads if matches(squad, need)]
     return Strength(
         approved=sum(squad.approved for squad in match),
@@ -279,7 +291,7 @@ def _of_absent(obstacle: Obstacle, wait: Wait) -> str:
 
 
 def _of_unfit(obstacle: Obstacle, wait: Wait) -> str:
-    """Name what the runners lack, and those to mend: the ones that ask for work, if any do."""
+    """Say what the runners lack, and which of them to fix. Connected runners are preferred."""
     approved = [each for each in wait.candidates if "pending" not in each.counted]
     asking = [each for each in approved if "connected" in each.counted] or approved
     resting = [each for each in approved if each.is_able]

@@ -1,6 +1,6 @@
 """The tables of judging. Constraints hold the rules of docs/develop/queue.md in the database, too."""
 
-from judging.models.alerts import AlertPeriod, Incident, Receiver
+from judging.models.alerts import AlertFacts, AlertPeriod, Extent, Incident, Receiver
 from judging.models.answers import KeptAnswer
 from judging.models.facts import FactsSupplement, VersionFacts, facts_of
 from judging.models.images import ImageBlob, JudgeImage

@@ -126,6 +126,7 @@ class Audit(models.Model):
     threads = models.BigIntegerField()
     skipped = models.BigIntegerField()
     diverged = models.BigIntegerField()
+    thread = models.UUIDField(null=True, help_text="That of the first divergence.")
     words = models.TextField()
 
     class Meta:

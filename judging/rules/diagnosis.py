@@ -1,6 +1,7 @@
-"""PURE: deliveries of one job that brought no verdict, and what that says: whether to mend the job, a runner, or the time it is given.
+"""Tell from a job's failed leases whether to fix the job, a runner or the time that it is given.
 
-The server reads no reason: it compares them. The same one from different runners is the job's own.
+The reasons are only compared, never read. If different runners give the same reason, the job is at
+fault.
 """
 
 from collections.abc import Sequence
@@ -11,7 +12,10 @@ from judging.rules.failures import LEASE_RAN_OUT
 
 @dataclass(frozen=True, slots=True)
 class Failure:
-    """One delivery that brought no verdict: the runner's id and name, the reason, and whether it judged other jobs at the time."""
+    """A lease that brought no verdict.
+
+    `judges_others` is true if its runner judged other jobs then.
+    """
 
     runner: str
     name: str
@@ -26,7 +30,7 @@ WITH_THE_JOB = (
 
 
 def diagnose(failures: Sequence[Failure]) -> str:
-    """Return what to look at, in a sentence or two; empty for one failure or none, which may be chance."""
+    """Return what to look at. Return nothing for a single failure, which may be chance."""
     if len(failures) < 2:
         return ""
     reasons = {each.reason for each in failures}
@@ -41,7 +45,10 @@ def diagnose(failures: Sequence[Failure]) -> str:
 
 
 def _alone(one: Failure) -> str:
-    """Only one runner has tried it: what else it did at the time tells whose fault that is."""
+    """Advise on a job that only one runner has tried.
+
+    That runner's other jobs show who is at fault.
+    """
     if one.judges_others:
         evidence = f"Only {one.name} has tried it, but judged other jobs then."
         return f"{evidence} The cause probably lies with the submission or its problem: {WITH_THE_JOB}"

@@ -18,7 +18,7 @@ from contests.pools.history import PoolHistory
 from contests.pools.verdict_times import VerdictTimes, verdict_times
 from judging.admin.charts import SECONDS, chart
 from judging.admin.pool_timeline import Event, folded, operators_events, period_event, periods_of
-from judging.alerts.current import kind_for
+from judging.alerts.current import kind_named
 from judging.alerts.kinds import SWEEP_LATE, FixPage
 from judging.alerts.periods import IS_ABSENCE
 from judging.capacity.backlogs import BEARABLE
@@ -108,7 +108,7 @@ def _alerts(
     for alike in folded(periods, end):
         first, event = alike[0], period_event(alike, start, end)
         has_one_row = first.row and all(period.row == first.row for period in alike)
-        if kind_for(first.key).fix_page is FixPage.CONTEST:
+        if kind_named(first.kind).fix_page is FixPage.CONTEST:
             event = event._replace(address=reverse("jury_problems", args=[contest.slug]))
         elif not has_one_row and own_lanes.intersection(first.concerns):
             # The jobs that raised it may have ended just before.

@@ -89,6 +89,7 @@ def _matter(alert: Alert, contest: Activity, task: Assignment | None, now: datet
         red=alert.red,
         names_runners=not is_about_work and not alert.kind.for_colleagues,
         detail=f"{alert.cause} {alert.remedy}".strip(),
+        kind=alert.kind,
     )
     if alert.kind in NAMELESS:
         detail, nameless = f"{own_cause(alert)} {alert.remedy}".strip(), NAMELESS[alert.kind]
@@ -115,6 +116,7 @@ def _all_silent(alerts: Sequence[Alert]) -> Matter:
         min(filter(None, (alert.since for alert in alerts)), default=None),
         red=False,
         names_runners=True,
+        kind=SILENT,
     )
 
 

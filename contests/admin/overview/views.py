@@ -39,7 +39,7 @@ from contests.standings.timetable import Timetable
 from contests.visibility import submissions_in
 from judging.alerts.checks.runners import SILENT
 from judging.alerts.current import RECENT_ALERTS
-from judging.alerts.kinds import Alert, kind_of
+from judging.alerts.kinds import Alert
 from judging.capacity import queries
 from judging.capacity.runner_states import state_of
 from judging.capacity.stalls import mark_stalled, stalls
@@ -80,7 +80,7 @@ def _with_the_pools_state(attention: list[tuple[Matter, Any]], panel: dict[str, 
     if not panel:
         return attention
     status, offer = panel["status"], panel["offer"]
-    silent = [line for line in attention if kind_of(line[0].matter) == SILENT.name and not line[0].red]
+    silent = [line for line in attention if line[0].kind is SILENT and not line[0].red]
     panel["is_told"] = bool(status.alert or (status.level and silent))
     if offer and any(matter.address == str(offer.dialog) for matter, _ in attention):
         panel["offer"] = panel["must_add"] = None

@@ -24,7 +24,7 @@ from contests.models import Activity, Assignment, Drop, DropPurpose
 from contests.problems import trials
 from contests.schedule import prepare
 from contests.schedule.contest_changes import SetTimes
-from judging.capacity.queries import asking_for_approval
+from judging.capacity import asking_for_approval
 from judging.models import Job, Verification
 from judging.transactions import joint_transaction
 from runners.models import Runner, RunnerState

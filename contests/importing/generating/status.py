@@ -9,8 +9,7 @@ from contests.models.problems import GeneratorRun, GeneratorState
 from contests.problems.generating import FAILED, Generating
 from contests.problems.statements import statement_of
 from contests.tasks import why_tasks_wait
-from judging.capacity import waits
-from judging.capacity.why_waiting import URGENT, Obstacle, Why
+from judging.capacity import URGENT, Obstacle, Why, why
 from judging.models import Job, ProblemVersion
 from judging.models.facts import lacks_tests
 from judging.queue.finished_tests import at_test
@@ -29,7 +28,7 @@ def generating_of(versions: Iterable[ProblemVersion]) -> dict[UUID, Generating]:
     wanted = wanted_versions()
     runs = GeneratorRun.objects.in_bulk([version.id for version in lacking])
     jobs = Job.objects.select_related("lane", "thread").prefetch_related("delivery_set").in_bulk([run.job for run in runs.values()])
-    reasons = waits.why(jobs.values())
+    reasons = why(jobs.values())
     found = {}
     for version in lacking:
         run = runs.get(version.id)

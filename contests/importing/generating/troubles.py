@@ -9,7 +9,7 @@ from contests.access import is_over
 from contests.importing.generating.status import generating_of
 from contests.matters import Trouble
 from contests.models import Activity, Assignment
-from judging.alerts.kinds import FixPage
+from judging.alerts import FixPage
 from judging.models import ItemState, RejudgingItem, RejudgingState, present_versions
 from judging.models.present import lanes_without_tests
 
@@ -35,4 +35,13 @@ def troubles(only: Activity | None, now: datetime) -> Iterator[Trouble]:
         if holds_rejudging or not is_over(contest, at=now):
             rest = f"{state.text} A rejudging waits for them." if holds_rejudging else state.text
             address = reverse_lazy("jury_problems", args=[contest.slug])
-            yield Trouble(f"generating {task.id}", f"{task.slug} has no tests.", rest, FixPage.CONTEST, address, contest, red=True)
+            yield Trouble(
+                f"generating {task.id}",
+                f"{task.slug} has no tests.",
+                rest,
+                FixPage.CONTEST,
+                address,
+                contest,
+                red=True,
+                problem=task,
+            )

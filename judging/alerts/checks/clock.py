@@ -1,4 +1,4 @@
-"""What follows when the database's clock is set back: stored times are corrected, and leases that cannot be get an alert."""
+"""Deal with a database clock that was set back: correct stored times, and alert about leases."""
 
 from collections.abc import Iterator
 from typing import Any
@@ -40,7 +40,10 @@ SELECT count(*) FROM (
 
 
 def correct_future_times() -> str:
-    """Correct the times that would keep a runner or a fleet from being missed, or an alert or a ping from being sent."""
+    """Correct stored times that lie in the future.
+
+    They would hide a silent runner or fleet, and delay alerts and pings.
+    """
     limits = settings.LIMITS
     spans: dict[str, Any] = {"slack": CLOCK_SLACK, "connected": limits.connected_within, "fleet_start": limits.fleet_start}
     with one_transaction(), connection.cursor() as cursor:
@@ -51,7 +54,10 @@ def correct_future_times() -> str:
 
 @source("the clock", CLOCK)
 def of_the_clock(survey: Survey) -> Iterator[Alert]:
-    """A lease counts from its thread's last record, because the ledger's times cannot go back."""
+    """Yield an alert if silent runners hold leases that will expire too late.
+
+    A lease counts from its thread's last record, and the ledger's times cannot be corrected.
+    """
     silent = {}
     for job in survey.running:
         if job.runner and is_silent(job.runner, now=survey.now, granted=job.granted):

@@ -19,7 +19,7 @@ from config.shared.errors import NotStored, Refusal
 from judging.alerts.kinds import NO_PROOF, Alert, FixPage, Kind
 from judging.capacity.survey import Survey
 from judging.files.uploads import refusal_note
-from judging.models import Submission
+from judging.models import AlertFacts, Submission
 
 LEAST_FAILURES = 2
 REMEMBERED = timedelta(minutes=15)
@@ -27,7 +27,7 @@ REMEMBERED = timedelta(minutes=15)
 JUST_NOW = timedelta(minutes=3)
 
 
-def _still_none_stored(_subject: str, survey: Survey) -> str:
+def _still_none_stored(_ended: AlertFacts, survey: Survey) -> str:
     stored = Submission.objects.filter(created_at__gt=survey.now - JUST_NOW).exclude(author=None)
     return "" if stored.exists() else NO_PROOF
 
@@ -37,7 +37,7 @@ SUBMITTING = Kind("submitting", FixPage.SERVER, "the-server-is-in-trouble", _sti
 
 @contextmanager
 def noting_failure() -> Iterator[None]:
-    """Around each step that stores a part of a team's submission."""
+    """Record a failure of the server. Wrap each step that stores a team's submission in this."""
     try:
         yield
     except Exception as error:
@@ -47,32 +47,35 @@ def noting_failure() -> Iterator[None]:
             cause = error.detail if isinstance(error, Refusal) else f"An error of the server ({type(error).__name__})."
             with suppress(OSError):
                 earlier = _failures()[-1:]
-                _note().write_text("\n".join([*earlier, cause]))
+                failures_file().write_text("\n".join([*earlier, cause]))
         raise
 
 
 def _has_own_alert(error: Exception) -> bool:
-    """These faults are measured, so their alerts end without a team that tries again."""
+    """Return True for a fault that another check measures.
+
+    The alert of such a fault ends by itself, even if no team tries again.
+    """
     cause = error.__cause__
     has_lost_database = isinstance(cause, OperationalError | InterfaceError) and is_unreachable(cause)
     return has_lost_database or isinstance(error, NotStored) or availability.trouble() is not None or refusal_note().exists()
 
 
 def forget_failures() -> None:
-    """Call this when a submission was stored, or another alert has explained the failures."""
+    """Forget the failures, because a submission was stored or another alert explains them."""
     with suppress(OSError):
-        _note().unlink()
+        failures_file().unlink()
 
 
-def _note() -> Path:
+def failures_file() -> Path:
     return settings.DATA_DIR / "submissions-fail"
 
 
 def _failures() -> list[str]:
-    """Return the causes of the last two."""
+    """Return the causes of the last two failures, if they are recent."""
     with suppress(OSError):
-        if time() - _note().stat().st_mtime < REMEMBERED.total_seconds():
-            return _note().read_text().splitlines()
+        if time() - failures_file().stat().st_mtime < REMEMBERED.total_seconds():
+            return failures_file().read_text().splitlines()
     return []
 
 

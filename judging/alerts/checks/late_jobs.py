@@ -1,4 +1,4 @@
-"""The alerts about teams' jobs that take too long, were cancelled for that, or wait behind a long one."""
+"""The alerts about teams' jobs that take too long, were cancelled, or wait behind a long job."""
 
 from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
@@ -12,7 +12,7 @@ from judging.capacity.stalls import is_of_team, is_over_time
 from judging.capacity.survey import Survey
 from judging.capacity.waits import Heap
 from judging.capacity.why_waiting import Obstacle
-from judging.models import Job, LeaseToken
+from judging.models import AlertFacts, Job, LeaseToken
 from judging.rules.failures import OVER_LIMIT
 from judging.rules.states import JobState, Priority
 from judging.text import listed, many
@@ -20,18 +20,19 @@ from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 
 MOST_JOBS = 100
 HELD_TOO_LONG = timedelta(seconds=90)
-"""A runner that gives way does so sooner: a program of the jury's runs for a minute at most."""
+"""A runner that pauses long jobs does so sooner, because a jury's program runs for a minute."""
 
 
-def _still_unjudged(subject: str, survey: Survey) -> str:
-    if subject == "running":
+def _still_unjudged(ended: AlertFacts, survey: Survey) -> str:
+    if ended.subject == "running":
         return NO_PROOF
     cancelled = cancelled_by_the_clock(since=survey.now - timedelta(weeks=1))
     return "Submissions are still without a verdict." if cancelled else ""
 
 
-def _still_unfinished(job: str, _survey: Survey) -> str:
-    return "" if Job.objects.filter(id=job, state=JobState.COMPLETED).exists() else "The long job is not done."
+def _still_unfinished(ended: AlertFacts, _survey: Survey) -> str:
+    completed = Job.objects.filter(id=ended.subject, state=JobState.COMPLETED)
+    return "" if completed.exists() else "The long job is not done."
 
 
 LATE = Kind("late", FixPage.JOBS, "jobs-fail", _still_unjudged)
@@ -42,11 +43,13 @@ HOLDING = Kind("holding", FixPage.JOBS, "submissions-wait", _still_unfinished, h
 @source("long jobs", LATE, OVERTIME)
 def of_late_jobs(survey: Survey) -> Iterator[Alert]:
     over_time = [job for job in survey.running if is_over_time(job, survey.now)]
-    if of_jury := sum(not is_of_team(job) for job in over_time):
+    of_jury = sum(not is_of_team(job) for job in over_time)
+    if of_jury:
         headline = f"{many(of_jury, 'job')} taking longer than the problem allows, on runners that still answer."
         remedy = "Cancel them, or return them to the queue."
         yield Alert(OVERTIME, headline, remedy, red=False, filter="state__exact=running")
-    if late := [job for job in over_time if job.runner and is_of_team(job)]:
+    late = [job for job in over_time if job.runner and is_of_team(job)]
+    if late:
         names = listed(sorted(job.runner.name for job in late if job.runner))
         yield Alert(
             LATE,
@@ -69,7 +72,10 @@ def of_late_jobs(survey: Survey) -> Iterator[Alert]:
 
 
 def holding_alerts(heaps: Sequence[Heap], now: datetime) -> Iterator[Alert]:
-    """Yield the runners that keep submissions waiting with a long job of the jury's. Other makers' runners do not give way."""
+    """Yield an alert for each runner that keeps submissions waiting with a long job of the jury.
+
+    Our own runner pauses such a job, but other makers' runners do not.
+    """
     since = now - HELD_TOO_LONG
     old = [heap for heap in heaps if heap.oldest_of_teams is not None and heap.oldest_of_teams < since]
     held_up = [heap for heap in old if heap.wait.first.obstacle is Obstacle.ALL_BUSY]
@@ -96,7 +102,7 @@ def holding_alerts(heaps: Sequence[Heap], now: datetime) -> Iterator[Alert]:
 
 
 def cancelled_by_the_clock(*, since: datetime) -> list[Any]:
-    """Return the teams' jobs that were cancelled for their length, and whose submissions are still without a verdict."""
+    """Return the teams' jobs that were cancelled for taking too long, and still lack a verdict."""
     jobs = Job.objects.filter(state=JobState.CANCELLED, finished_at__gt=since, reason__startswith=OVER_LIMIT)
     lease = LeaseToken.objects.filter(job=OuterRef("id"), fence=OuterRef("fence"))
     named = unsettled(jobs).annotate(runner_name=Subquery(lease.values("runner__name")[:1]))

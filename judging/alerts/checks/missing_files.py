@@ -12,7 +12,7 @@ from judging.alerts.kinds import FRESH, Alert, FixPage, Kind, source
 from judging.capacity.survey import Survey
 from judging.capacity.why_waiting import Obstacle
 from judging.files import blob_name
-from judging.models import Job, StoredFile
+from judging.models import AlertFacts, Job, StoredFile
 from judging.queue.missing_files import misses
 from judging.rules.failures import GIVEN_UP_FOR_LOST_FILE
 from judging.text import listed, many
@@ -22,7 +22,7 @@ MOST_NAMED = 3
 
 
 class Miss(NamedTuple):
-    """A job or a task, the name of the file that it waits for, and the server that cannot read the file."""
+    """A job or task that waits for a file, and the server that cannot read that file."""
 
     id: str
     file: str
@@ -54,7 +54,7 @@ def counted(jobs: int, tasks: int) -> str:
     return " and ".join(parts) or "nothing"
 
 
-def _were_given_up(_subject: str, survey: Survey) -> str:
+def _were_given_up(_ended: AlertFacts, survey: Survey) -> str:
     lately = Job.objects.filter(finished_at__gt=survey.now - FRESH, reason=GIVEN_UP_FOR_LOST_FILE)
     return "An operator has given jobs up." if lately.exists() else ""
 

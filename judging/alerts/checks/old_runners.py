@@ -1,4 +1,4 @@
-"""The runners that are too old to get jobs, for the alert, `migrate` and the dialog that reopens the site."""
+"""The runners that are too old to get jobs. `migrate` and the dialog Reopen name them too."""
 
 from collections.abc import Iterator, Sequence
 
@@ -6,6 +6,7 @@ from judging.alerts.kinds import Alert, FixPage, Kind, source
 from judging.capacity.machines import LATELY
 from judging.capacity.queries import has_gone, with_contact
 from judging.capacity.survey import Survey
+from judging.models import AlertFacts
 from judging.text import listed
 from runners.agent import PRODUCT
 from runners.models import BY_NAME, IS_FLEET, IS_UNWELL, Runner, RunnerState
@@ -15,7 +16,10 @@ MOST_NAMED = 20
 
 
 def old_runners() -> list[Runner]:
-    """Return the approved ones, connected or not. A fleet counts by its last members, because its image needs the upgrade."""
+    """Return the approved runners that are too old, whether they are connected or not.
+
+    A fleet counts by its last members, because its image needs the upgrade.
+    """
     ours = Runner.objects.filter(IS_UNWELL | IS_FLEET, state=RunnerState.APPROVED, product=PRODUCT)
     old = []
     for runner in with_contact(ours).select_related("fleet").order_by(BY_NAME):
@@ -27,7 +31,7 @@ def old_runners() -> list[Runner]:
 
 
 def old_runners_warning() -> str:
-    """Return what to do about them, or nothing if there are none."""
+    """Return a warning with the remedy, or nothing if no runner is too old."""
     old = old_runners()
     return _alert(old).words + f" {_remedy(old)}" if old else ""
 
@@ -55,7 +59,7 @@ def _alert(old: Sequence[Runner], *, red: bool = True) -> Alert:
     )
 
 
-def _still_old(_subject: str, _survey: Survey) -> str:
+def _still_old(_ended: AlertFacts, _survey: Survey) -> str:
     return "It is paused or no longer answers, and is still too old." if old_runners() else ""
 
 
@@ -64,7 +68,7 @@ TOO_OLD = Kind("too-old", FixPage.RUNNERS, "a-runner-takes-no-work", _still_old)
 
 @source("the runners' releases", TOO_OLD)
 def of_releases(survey: Survey) -> Iterator[Alert]:
-    """A runner that is paused or has long been switched off gets only a note."""
+    """Yield the alert about old runners. It is only a note if they are paused or switched off."""
     if old := old_runners():
         calls = [runner.last_seen_at for runner in old if runner.last_seen_at and runner.paused_at is None]
         yield _alert(old, red=any(call > survey.now - LATELY for call in calls))

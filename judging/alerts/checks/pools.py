@@ -1,4 +1,4 @@
-"""The alerts about a pool that is short of runners or falls behind, with the runners that could help it."""
+"""The alerts about a pool that is short of runners or falls behind, and runners that could help."""
 
 import math
 from collections.abc import Collection, Iterator, Sequence
@@ -11,7 +11,7 @@ from django.conf import settings
 from django.db import connection
 from django.db.models import Q, QuerySet, Sum
 
-from judging.alerts.kinds import Alert, FixPage, Kind, Level
+from judging.alerts.kinds import Alert, FixPage, Kind, Level, Scope
 from judging.capacity.backlogs import ARRIVALS_WITHIN, BEARABLE, LONG_WAIT, TOO_LONG, Backlog, Estimate
 from judging.capacity.fallback_pools import helps_with
 from judging.capacity.fallbacks import fallback_words
@@ -23,14 +23,15 @@ from judging.capacity.runner_states import ABSENT, by_name, present, status_of
 from judging.capacity.spare_runners import offer_for
 from judging.capacity.survey import Survey
 from judging.capacity.why_waiting import ABOUT_RUNNERS, Obstacle
+from judging.models import AlertFacts
 from judging.queue.runners.pause_failing import held_back_runners
 from judging.text import listed, many, roughly
 from runners.models import IS_UNWELL, Runner, RunnerState
 
 HEARD_WITHIN = timedelta(days=1)
-DELAYS = "That delays "
 
-# The kinds of runners that a claim would give four in five of the next jobs, but for their pools, and the memory that this takes.
+# The kinds of runners, of any pool, that could take 80 % of the next jobs, and the memory that
+# they need for this.
 _ABLE = """
 WITH next AS (
     SELECT lane_id, head_needs FROM judging_thread WHERE claimable AND lane_id = ANY (%(lanes)s)
@@ -45,7 +46,8 @@ WHERE jobs >= 0.8 * (SELECT count(*) FROM next) GROUP BY kind
 """
 
 
-def _still_waiting(pool: str, survey: Survey) -> str:
+def _still_waiting(ended: AlertFacts, survey: Survey) -> str:
+    [pool] = ended.pools
     backlog = survey.backlogs.get(pool, Backlog())
     return "Jobs still wait there." if backlog.jobs and not backlog.estimate else ""
 
@@ -55,16 +57,18 @@ BEHIND = Kind(
     FixPage.POOLS,
     "submissions-wait",
     _still_waiting,
-    good_news=lambda pool, _: f"The pool {pool} keeps up again.",
+    good_news=lambda ended, _: f"The pool {ended.pools[0]} keeps up again.",
     hidden_by_maintenance=True,
     level=Level.BEHIND,
 )
 
 
-def _still_short(pools: str, survey: Survey) -> str:
-    names = set(pools.split(", "))
-    need, own = survey.once(present_needs).of_pool(min(names)), own_runners(names, survey)
-    if (own.absent or not own.working) and not any(names.intersection(work.pools) for work in survey.expected):
+def _still_short(ended: AlertFacts, survey: Survey) -> str:
+    names = set(ended.pools)
+    need = survey.once(present_needs).of_pool(min(names))
+    own = own_runners(names, survey)
+    has_work = any(names.intersection(work.pools) for work in survey.expected)
+    if (own.absent or not own.working) and not has_work:
         return "Its work is over, or was moved or deleted."
     if not is_short(own, need):
         return ""
@@ -76,29 +80,36 @@ TOO_FEW = Kind(
     FixPage.POOLS,
     "submissions-wait",
     _still_short,
-    good_news=lambda pools, _: f"The pool {pools} has enough runners again.",
+    good_news=lambda ended, _: f"The pool {', '.join(ended.pools)} has enough runners again.",
     hidden_by_maintenance=True,
     level=Level.SHORT,
 )
 
 
 def own_runners(pools: Collection[str], survey: Survey) -> PoolState:
+    """Return the state of the runners that serve any of these pools."""
     return PoolState([group for group in present(survey.groups) if not group.sample.pools.isdisjoint(pools)])
 
 
 def wait_in(pools: Collection[str], survey: Survey) -> int | None:
-    """Return the seconds that a new job of these pools would wait, or None if nothing tells."""
+    """Return the seconds that a new job of these pools would wait, or None if that is unknown."""
     waits = [survey.once(pool_states)[pool].wait for pool in pools]
     return min((wait for wait in waits if wait is not None), default=None)
 
 
 def is_short(own: PoolState, need: Need | None) -> bool:
-    """Without a forecast, a pool is short once most of its runners take no jobs."""
+    """Return True if a pool lacks workers.
+
+    Without a forecast, most of its runners must be absent.
+    """
     return bool(need.lacking) if need else not own.working or own.absent > own.working
 
 
 def misses_runners(pools: Collection[str], survey: Survey) -> bool:
-    """Return True if these pools are short because of runners that were heard lately. Older ones may never come back."""
+    """Return True if these pools are short because recently active runners are absent.
+
+    Runners that have been silent for longer may never come back.
+    """
     need, own = survey.once(present_needs).of_pool(min(pools)), own_runners(pools, survey)
     absent = [key for group in own.having(*ABSENT) for key in group.ids]
     lately = Runner.objects.filter(id__in=absent, last_seen_at__gt=survey.now - (HEARD_WITHIN if need else LATELY))
@@ -106,7 +117,7 @@ def misses_runners(pools: Collection[str], survey: Survey) -> bool:
 
 
 def shortage(pools: Collection[str], lanes: Collection[UUID | str], need: Need | None, survey: Survey) -> tuple[str, str]:
-    """Return the sentence about pools that are short of runners, and one about the wait of these lanes."""
+    """Return a sentence about pools that are short of runners, and one about these lanes' wait."""
     own, names = own_runners(pools, survey), listed(sorted(pools))
     headline = f"The pool {names} has too few runners" if len(pools) == 1 else f"The pools {names} have too few runners"
     if own.absent:
@@ -124,14 +135,26 @@ def shortage(pools: Collection[str], lanes: Collection[UUID | str], need: Need |
 
 
 def too_few_alerts(helped: Sequence[Alert], others: Sequence[Alert], survey: Survey) -> Iterator[Alert]:
-    """Yield one alert for each pool that has lost most of its workers, or whose work is `helped` by a fallback alone."""
-    found: dict[str, Alert] = {}
+    """Yield an alert for each pool that has lost most of its workers, or relies on its fallback."""
+    found: dict[frozenset[str], Alert] = {}
     for alert in [*helped, *_lost_most(others, survey)]:
         need = survey.once(present_needs).of_pool(min(alert.pools))
         pools = frozenset(need.pools) if need and need.lacking else alert.pools
-        subject = ", ".join(sorted(pools))
-        known = found.get(subject) or replace(alert, kind=TOO_FEW, subject=subject, pools=pools, waiting=0, stops_contest=False)
-        found[subject] = replace(known, concerns=known.concerns | alert.concerns, waiting=known.waiting + alert.waiting)
+        if pools not in found:
+            found[pools] = replace(
+                alert,
+                kind=TOO_FEW,
+                scope=Scope(pools=pools),
+                pools=pools,
+                waiting=0,
+                stops_contest=False,
+            )
+        known = found[pools]
+        found[pools] = replace(
+            known,
+            concerns=known.concerns | alert.concerns,
+            waiting=known.waiting + alert.waiting,
+        )
     for alert in found.values():
         need = survey.once(present_needs).of_pool(min(alert.pools))
         headline, cause = shortage(alert.pools, alert.concerns, need, survey)
@@ -139,7 +162,11 @@ def too_few_alerts(helped: Sequence[Alert], others: Sequence[Alert], survey: Sur
 
 
 def _lost_most(others: Sequence[Alert], survey: Survey) -> Iterator[Alert]:
-    """Yield an alert without words for the running contests that have lost most of their workers, but are not stopped."""
+    """Yield an alert for running contests that have lost most of their workers, but are not
+    stopped.
+
+    The caller adds the headline.
+    """
     lately = Runner.objects.filter(last_seen_at__gt=survey.now - HEARD_WITHIN)
     if not survey.expected or not _has_lost_most_of_a_kind(lately, survey):
         return
@@ -160,7 +187,10 @@ def _lost_most(others: Sequence[Alert], survey: Survey) -> Iterator[Alert]:
 
 
 def _has_lost_most_of_a_kind(runners: QuerySet[Runner], survey: Survey) -> bool:
-    """Without that, no pool has lost most of its workers. On most days this spares reading the forecasts."""
+    """Return True if most workers of some kind of runner are silent or unwell.
+
+    Otherwise no pool can have lost most of its workers, and the forecasts need not be read.
+    """
     is_lost = Q(last_seen_at__lt=survey.now - settings.LIMITS.silent_after) | IS_UNWELL
     kinds = runners.filter(state=RunnerState.APPROVED, paused_at=None).order_by().values("kind")
     return kinds.annotate(lost=Sum("workers", filter=is_lost)).filter(lost__gt=Sum("workers") / 2).exists()
@@ -175,6 +205,7 @@ def _usual_workers(need: Need, heard: set[str]) -> int:
 
 
 def behind_alerts(survey: Survey) -> Iterator[Alert]:
+    """Yield an alert for each pool in which a new job would wait too long."""
     works = {work.lane: work for work in survey.expected}
     for pool, backlog in survey.backlogs.items():
         estimate = backlog.estimate
@@ -182,6 +213,7 @@ def behind_alerts(survey: Survey) -> Iterator[Alert]:
             continue
         waiting = [works[lane] for lane in estimate.lanes if lane in works]
         titles = listed(sorted(work.title for work in waiting), most=2)
+        delays = f"That delays {titles}." if titles else ""
         is_red = not survey.patient_lanes.issuperset(estimate.lanes)
         # The next submission of any contest that has only this pool would wait as long.
         confined = [work.lane for work in survey.expected if is_red and work.pools == (pool,)]
@@ -191,8 +223,9 @@ def behind_alerts(survey: Survey) -> Iterator[Alert]:
             BEHIND,
             f"The pool {pool} is behind: a new job waits about {roughly(estimate.wait)}.",
             f"It gets {gets:.1f} jobs a minute and finishes {finishes:.1f}.",
-            subject=pool,
-            cause=f"{DELAYS}{titles}." if titles else "",
+            scope=Scope(pools=frozenset([pool])),
+            cause=delays,
+            delays=delays,
             red=is_red,
             concerns=frozenset([*estimate.lanes, *confined]),
             pools=frozenset([pool]),
@@ -201,6 +234,8 @@ def behind_alerts(survey: Survey) -> Iterator[Alert]:
 
 
 def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) -> Alert:
+    """Add to the alert when the pool will catch up, or which runners could help it."""
+
     def saying(remedy: str, **changes: Any) -> Alert:
         return replace(alert, remedy=f"{alert.remedy} {remedy}", **changes)
 
@@ -237,7 +272,7 @@ def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) ->
 
 
 def _growing_fleet(fleets: list[Any], estimate: Estimate, survey: Survey) -> str:
-    """Return a fleet with room that has just grown, or has had no time to."""
+    """Return the name of a fleet that can still grow, and has just grown or had no time to."""
     patience = settings.LIMITS.fleet_start.total_seconds()
     for fleet in fleets:
         unchanged_for = (survey.now - (fleet.joined_at or fleet.registered_at)).total_seconds()
@@ -252,5 +287,6 @@ def idle_for_waiting(lanes: list[UUID], survey: Survey) -> list[RunnerGroup]:
     with connection.cursor() as cursor:
         cursor.execute(_ABLE, {"lanes": lanes})
         rooms = dict(cursor.fetchall())
-    idle = [group for group in survey.groups if status_of(group.sample) == "idle" and group.sample.kind in rooms]
+    able = [group for group in survey.groups if group.sample.kind in rooms]
+    idle = [group for group in able if status_of(group.sample) == "idle"]
     return [group.with_room(rooms[group.sample.kind]) for group in idle]

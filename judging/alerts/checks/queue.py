@@ -1,6 +1,5 @@
 """The alerts about the queue itself: the reaper, the ledger, and jobs without a verdict."""
 
-import re
 from collections.abc import Iterator
 from datetime import timedelta
 
@@ -15,7 +14,7 @@ from judging.alerts.kinds import AUDIT_LATE, FRESH, SWEEP_LATE, Alert, FixPage, 
 from judging.capacity.given_up import given_up, given_up_lately
 from judging.capacity.survey import Survey
 from judging.ledger.audit import shown
-from judging.models import Job, Problem, ReaperStep
+from judging.models import AlertFacts, Job, Problem, ReaperStep
 from judging.periodic.run import ENDING_LEASES, steps_of
 from judging.periodic.step_runs import failing_steps
 from judging.queue.runners.blame import blamed_problems, blamed_runners, recent_leases
@@ -26,17 +25,18 @@ from judging.text import listed, many
 from runners.models import Runner, RunnerState
 
 KEEPS_FAILING = timedelta(seconds=50)
-"""Two runs of cron are further apart."""
-_THREAD = re.compile(r"\bthread ([0-9a-f-]{36}), record")
+"""Shorter than the time between two runs of cron, so a second failed run raises the alert."""
 
 
-def _step_still_fails(step: str, survey: Survey) -> str:
-    has_run = ReaperStep.objects.filter(name=step, failing_since=None).exists() if step else _has_swept(survey)
+def _step_still_fails(ended: AlertFacts, survey: Survey) -> str:
+    succeeded = ReaperStep.objects.filter(name=ended.subject, failing_since=None)
+    # Without the name of a step, the alert was about the reaper as a whole.
+    has_run = succeeded.exists() if ended.subject else _has_swept(survey)
     return "" if has_run else "It has not succeeded since."
 
 
-def _still_given_up(problem: str, _survey: Survey) -> str:
-    return "Submissions are still without a verdict." if given_up(Q(lane__problem__slug=problem)) else ""
+def _still_given_up(ended: AlertFacts, _survey: Survey) -> str:
+    return "Submissions are still without a verdict." if given_up(Q(lane__problem__slug=ended.subject)) else ""
 
 
 AUDIT = Kind("audit", FixPage.LEDGER, "the-audit-warns", measured_again, has_own_check=True)
@@ -51,10 +51,10 @@ GIVEN_UP = Kind("given-up", FixPage.JOBS, "jobs-fail", _still_given_up, for_coll
 def of_the_ledger(survey: Survey) -> Iterator[Alert]:
     audits = shown()
     if audits.diverged:
-        thread = _THREAD.search(audits.diverged.words)
+        thread = audits.diverged.thread
         headline = f"The audit log diverges: {shortened(audits.diverged.words)}"
         remedy = f"After fixing it, run “{settings.COMMAND} audit”."
-        yield Alert(AUDIT, headline, remedy, "diverged", filter=f"q={thread[1]}" if thread else "")
+        yield Alert(AUDIT, headline, remedy, "diverged", filter=f"q={thread}" if thread else "")
     if not audits.behind:
         return
 

@@ -30,18 +30,18 @@ from judging.capacity.survey import Survey
 from judging.capacity.why_waiting import Obstacle, language_title
 from judging.errors import StorageUnavailable
 from judging.files import blob_name, open_file
-from judging.models import ProblemVersion
+from judging.models import AlertFacts, ProblemVersion
 from judging.queue.runners.fallbacks import fallback_names
 from judging.text import identifier, listed, many
 from runners.models import IS_FLEET, Runner, RunnerState
 
 MOST_HASHED = 50 << 20
-"""Of a larger package only the size is checked, because a transaction waits meanwhile."""
+"""Only the size of a larger package is checked, because a transaction is open meanwhile."""
 
 
-def why_not_at_work(runner_id: str, _survey: Survey) -> str:
-    """A runner that is stopped or dead reports no fault, which proves no mend."""
-    runner = queries.with_contact(Runner.objects.filter(id=runner_id)).first()
+def why_not_at_work(ended: AlertFacts, _survey: Survey) -> str:
+    """Return why a runner takes no work. A stopped runner reports no fault, which proves no fix."""
+    runner = queries.with_contact(Runner.objects.filter(id=ended.subject)).first()
     if runner is None or runner.state == RunnerState.REVOKED:
         return "The runner was removed."
     if runner.paused_at is not None:
@@ -51,8 +51,8 @@ def why_not_at_work(runner_id: str, _survey: Survey) -> str:
     return "No member has joined." if runner.is_fleet else "The runner no longer answers."
 
 
-def _still_damaged(version_id: str, _survey: Survey) -> str:
-    version = ProblemVersion.objects.filter(id=version_id).select_related("package").first()
+def _still_damaged(ended: AlertFacts, _survey: Survey) -> str:
+    version = ProblemVersion.objects.filter(id=ended.subject).select_related("package").first()
     if version and version.image_id:
         return NO_PROOF
     if version is None or version.package is None:
@@ -94,7 +94,10 @@ def of_runners(survey: Survey) -> Iterator[Alert]:
 
 
 def reinstalled(survey: Survey, pools: Collection[str] = ()) -> str:
-    """Name the runners of these pools, or of all, that a pending key may replace."""
+    """Return a sentence about the runners that a pending key may replace.
+
+    `pools` can limit them.
+    """
     runners = survey.once(_maybe_reinstalled)
     names = listed(runner.name for runner in runners if not pools or not runner.pools.isdisjoint(pools))
     return f"{names} may have been reinstalled: a new key with the same name waits for approval." if names else ""
@@ -114,7 +117,8 @@ def _present(now: datetime) -> QuerySet[Runner]:
 
 
 def _broken(troubled: Sequence[Runner]) -> Iterator[Alert]:
-    for runner in (one for one in troubled if one.fault or one.broken_languages):
+    broken = [runner for runner in troubled if runner.fault or runner.broken_languages]
+    for runner in broken:
         if runner.fault:
             # A fault without a full stop ends with a command to copy, so nothing may follow it.
             remedy = "After the repair it goes on by itself." if runner.fault.endswith(".") else ""
@@ -128,15 +132,18 @@ def _broken(troubled: Sequence[Runner]) -> Iterator[Alert]:
 
 
 def _short(covers: Covers, troubled: Sequence[Runner]) -> Iterator[Alert]:
-    stopped = {cover.work.needs.strip() for (work, _), cover in covers.items() if work.is_running and Obstacle.UNWELL in cover.obstacles}
-    for runner in (one for one in troubled if one.shortages):
+    running = [cover for (work, _), cover in covers.items() if work.is_running]
+    stopped = {cover.work.needs.strip() for cover in running if Obstacle.UNWELL in cover.obstacles}
+    for runner in troubled:
+        if not runner.shortages:
+            continue
         headline = f"{runner.name} cannot do all of its work."
         is_needed = not stopped.isdisjoint(runner.withdrawn)
         yield _about(runner, SHORTAGE, headline, "", cause=" ".join(runner.shortages), red=is_needed)
 
 
 def _lost_packages(now: datetime) -> Iterator[Alert]:
-    """One alert for each package, however many runners miss it."""
+    """Yield one alert for each package that runners cannot fetch, however many runners miss it."""
     reasons: dict[UUID | None, dict[str, str]] = defaultdict(dict)
     for name, unfetched in _present(now).exclude(unfetched={}).values_list("name", "unfetched"):
         for version_id, reason in unfetched.items():
@@ -166,7 +173,10 @@ def _lost_packages(now: datetime) -> Iterator[Alert]:
 
 
 def _shared_keys(now: datetime) -> Iterator[Alert]:
-    """While two processes live, they take over from each other at every heartbeat."""
+    """Yield an alert for each key that two processes use.
+
+    They displace each other at every heartbeat.
+    """
     shared = unpaused_runners().exclude(shared_with="").filter(process_heard_at__gt=now - settings.LIMITS.connected_within)
     for runner in shared:
         names = " and ".join(sorted([runner.process_name, runner.shared_with]))
@@ -192,7 +202,7 @@ def _late_fleets(now: datetime) -> Iterator[Alert]:
 
 
 def _paused() -> Iterator[Alert]:
-    """A paused fleet stands for its members."""
+    """Yield an alert for each paused runner. A paused fleet gets one for all its members."""
     paused = Runner.objects.filter(state=RunnerState.APPROVED, paused_at__isnull=False, fleet__paused_at=None)
     for runner in paused.order_by("-paused_at"):
         alert = _about(
@@ -201,7 +211,7 @@ def _paused() -> Iterator[Alert]:
             f"{runner.name} is paused.",
             "Resume it when the cause is fixed.",
             cause=as_sentence(runner.paused_reason),
-            # No person knows of a pause by the reaper yet.
+            # A pause by the reaper is red, because no operator knows of it yet.
             red=runner.paused_by == "system",
             since=runner.paused_at,
         )

@@ -1,4 +1,4 @@
-"""The alerts about the servers themselves: none answers, a disk fills up, or the storage is away or takes no file."""
+"""The alerts about the servers: none answers, a disk fills up, or the file storage fails."""
 
 import socket
 from collections.abc import Iterator
@@ -20,9 +20,9 @@ from judging.models import Installation
 from judging.transactions import one_transaction
 
 SERVER_LATE = timedelta(seconds=45)
-"""Each server notes every ten seconds that it lives. Its runners take longer than this to seem dead for sure."""
+"""A server records every ten seconds that it runs. Its runners seem dead only after longer."""
 RELIEF = 2
-"""A disk's alert ends at this many times its limit. Free space goes up and down by itself."""
+"""A disk's alert ends only at this many times its limit, because free space fluctuates."""
 STORAGE_SECONDS = PROOF_SECONDS = 3
 
 NO_SERVER = Kind("server", FixPage.SERVER, "the-server-is-in-trouble", measured_again)
@@ -50,7 +50,11 @@ def note_server() -> None:
 
 
 def is_without_server(survey: Survey) -> bool:
-    """Only cron and commands find this. Every runner then seems dead. Servers without a ticker note nothing."""
+    """Return True if no server has been running lately. Every runner then seems dead.
+
+    Only cron and commands can find this. A server without a ticker records nothing, so it is not
+    missed.
+    """
     last = survey.installation.last_server_at
     return bool(settings.TICKER_SECONDS and last and survey.now - last > SERVER_LATE)
 
@@ -75,7 +79,9 @@ def of_servers(survey: Survey) -> Iterator[Alert]:
     if not (survey.has_storage and survey.has_room):
         forget_failures()
     yield from failure_alerts(host)
-    yield from (alert for alert in known_alerts(survey, DISK, STORAGE, SUBMITTING) if alert.host not in {host, this_server()})
+    for alert in known_alerts(survey, DISK, STORAGE, SUBMITTING):
+        if alert.host not in {host, this_server()}:
+            yield alert
 
 
 def _storage_alert(survey: Survey) -> Alert | None:
@@ -88,7 +94,8 @@ def _storage_alert(survey: Survey) -> Alert | None:
             why_away(within=STORAGE_SECONDS)
     if cause := last_known().away:
         return away_alert(cause)
-    # A new process, such as cron's, learns nothing from a storage that hangs. What the server has found stands.
+    # A new process, such as cron's, learns nothing from a storage that hangs, so it keeps the
+    # server's alert.
     if not last_known().at and (known := survey.incidents.get(STORAGE.key(this_server()))):
         return away_alert(known.cause)
     if trouble is None:
@@ -113,7 +120,10 @@ def of_receivers(_survey: Survey) -> Iterator[Alert]:
 
 
 def _was_storage_used() -> bool:
-    """Trying one that was never used would make its folder, perhaps as the wrong user."""
+    """Return True if the storage has been used.
+
+    Testing an unused storage would create its folder, perhaps as the wrong user.
+    """
     try:
         drafts_folder().stat()
     except OSError as error:
@@ -122,7 +132,7 @@ def _was_storage_used() -> bool:
 
 
 def disk_alerts(*, is_known: bool = False) -> Iterator[Alert]:
-    """This needs no database."""
+    """Yield an alert if a disk of this machine is nearly full. This needs no database."""
     host = this_host()
     try:
         free, folder = least_room(settings.DATA_DIR)

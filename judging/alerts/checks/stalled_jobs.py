@@ -1,4 +1,4 @@
-"""Jobs whose runners keep their leases, but finish no test: their alert, and how pages mark those runners."""
+"""The alert about jobs whose runners keep their leases, but finish no test."""
 
 from collections import defaultdict
 from collections.abc import Iterator

@@ -1,4 +1,4 @@
-"""The code with which the connected runners judge each type, and the alert if it differs."""
+"""The alert that runners judge one problem type with different code."""
 
 from collections.abc import Iterator
 
@@ -20,8 +20,11 @@ def of_judges(_survey: Survey) -> Iterator[Alert]:
             continue
         lanes = Lane.objects.filter(problem_type=problem_type).values_list("id", "pools")
         fallbacks = fallback_names()
-        judging = {lane: [*pools, *(fallbacks[pool] for pool in pools if pool in fallbacks)] for lane, pools in lanes}
-        mixed = [lane for lane, pools in judging.items() if len(digests_in(pools, judges)) > 1]
+        mixed = []
+        for lane, pools in lanes:
+            helping = [fallbacks[pool] for pool in pools if pool in fallbacks]
+            if len(digests_in([*pools, *helping], judges)) > 1:
+                mixed.append(lane)
         having = [f"{name} has {digest:.8}" for digest, name in holders.items()]
         yield Alert(
             UNEQUAL_JUDGES,

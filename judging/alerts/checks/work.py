@@ -1,4 +1,8 @@
-"""The alerts about work that no runner takes: that of contests first, then any other that waits."""
+"""The alerts about work that no runner takes.
+
+A `Gap` is a contest's problem that has no runner, even if no job waits yet. A `Heap` is a group of
+jobs that already wait for one reason.
+"""
 
 import functools
 from collections import Counter, defaultdict
@@ -14,7 +18,7 @@ from judging.alerts.checks.late_jobs import HOLDING, holding_alerts
 from judging.alerts.checks.pools import BEHIND, TOO_FEW, behind_alerts, idle_for_waiting, own_runners, too_few_alerts
 from judging.alerts.checks.runners import PAUSED, reinstalled
 from judging.alerts.checks.servers import is_without_server
-from judging.alerts.kinds import FRESH, Alert, FixPage, Kind, Level, as_sentence, kind_of, measured_again, source, subject_of
+from judging.alerts.kinds import FRESH, Alert, FixPage, Kind, Level, Scope, as_sentence, measured_again, source
 from judging.capacity.backlogs import LONG_WAIT
 from judging.capacity.coverage import Cover, ExpectedWork, able_kinds
 from judging.capacity.fallback_pools import fallback_takes, helps_with
@@ -25,15 +29,15 @@ from judging.capacity.spare_runners import offer_for
 from judging.capacity.survey import Survey
 from judging.capacity.waits import Heap, Work, explain_coming
 from judging.capacity.why_waiting import ABOUT_RUNNERS, STEPPED_OVER, WAITS_FOR, Obstacle, WaitsFor, language_title, sentence
-from judging.models import Maintenance
+from judging.models import AlertFacts, Extent, Maintenance
 from judging.models.submissions import PRIVATE_WORK
-from judging.text import identifier, listed
+from judging.text import listed
 from runners.models import Pool, Runner, RunnerState, serves
 
 RESUME = "runners.pause_runner"
 MOST_CAUSES = 2
 MOST_OFFERS = 5
-"""Each costs a dozen queries, and one dead pool can stop hundreds of classes."""
+"""Each offer costs a dozen queries, and one dead pool can stop hundreds of classes."""
 REMEDIES = {
     Obstacle.NONE_CONNECTED: "Start a runner, or check its computer and network.",
     Obstacle.UNWELL: "Do what the runner's own alert says, or start another runner. Judging then goes on by itself.",
@@ -44,78 +48,80 @@ REMEDIES = {
     Obstacle.EXTERNAL_OFF: "Switch it on.",
     Obstacle.PAUSED: "Resume the queue.",
 }
-"""The sentences of the other causes have their remedy."""
-HELPED, IN_PART = " helped", " in part"
-"""These end the subject of an alert about a part of the work. When it gets worse, the key changes, and that is sent."""
+"""For the other obstacles, the sentence that names the cause also names the remedy."""
 REPLACED = "Another alert about these submissions has taken its place."
 
 
-def pools_told_by(key: str, survey: Survey) -> set[str]:
-    """Return the pools whose state a stored alert tells. Its subject is a contest's id, or the names of pools."""
-    subject = subject_of(key)
-    if kind_of(key) not in STATES or subject.endswith((HELPED, IN_PART)):
+def pools_in_trouble(facts: AlertFacts, survey: Survey) -> set[str]:
+    """Return the pools that a stored alert calls short of runners, behind or stopped as a whole."""
+    if facts.kind not in STATES or facts.extent is not Extent.WHOLE:
         return set()
-    if identifier(subject) is None:
-        return set(subject.split(", "))
-    if kind_of(key) == STUCK.name:
+    if facts.contest is None:
+        return set(facts.pools)
+    if facts.kind == STUCK.name:
         # What stops a whole contest has the kind CONTEST.
         return set()
-    return {pool for work in survey.expected if str(work.contest) == subject for pool in work.pools}
+    works = [work for work in survey.expected if work.contest == facts.contest]
+    return {pool for work in works for pool in work.pools}
 
 
-def helped_key(key: str) -> str:
-    """Return the key that an alert about a part of the work has while a fallback judges that part."""
-    return _place_of(key) + HELPED
+def _title_of(contest: UUID | None, survey: Survey) -> str:
+    return next((work.title for work in survey.expected if work.contest == contest), "")
 
 
-def _place_of(subject: str) -> str:
-    return subject.removesuffix(HELPED).removesuffix(IN_PART)
+def _kinds_about(contest: UUID | None, survey: Survey) -> set[str]:
+    """Return the kinds of the stored alerts about a contest's waiting work."""
+    return {incident.kind for incident in survey.incidents.values() if incident.contest == contest}
 
 
-def _title_of(subject: str, survey: Survey) -> str:
-    return next((work.title for work in survey.expected if str(work.contest) == _place_of(subject)), "")
-
-
-def _still_stopped(subject: str, survey: Survey, own_kind: str = "") -> str:
-    place = _place_of(subject)
-    if identifier(place) is None:
+def _still_stopped(ended: AlertFacts, survey: Survey) -> str:
+    if ended.contest is None:
         # A pool's jobs count for their contest from an hour before the start.
-        return REPLACED if any(kind_of(key) in {CONTEST.name, STUCK.name, own_kind} for key in survey.incidents) else ""
-    if not _title_of(place, survey):
+        kinds = {incident.kind for incident in survey.incidents.values()}
+        return REPLACED if kinds & {CONTEST.name, STUCK.name, ended.kind} else ""
+    if not _title_of(ended.contest, survey):
         return "The contest is over, or was moved or deleted."
-    if any(key.startswith(kind.key(place)) for kind in (CONTEST, STUCK, PAUSED) for key in survey.incidents):
+    if _kinds_about(ended.contest, survey) & {CONTEST.name, STUCK.name, PAUSED.name}:
         return REPLACED
-    covers = [cover for (work, language), cover in survey.covers.items() if str(work.contest) == place and not language]
-    return "It still has no runner of its own." if any(ABOUT_RUNNERS.intersection(cover.obstacles) for cover in covers) else ""
+    for (work, language), cover in survey.covers.items():
+        is_whole_problem = work.contest == ended.contest and not language
+        if is_whole_problem and ABOUT_RUNNERS.intersection(cover.obstacles):
+            return "It still has no runner of its own."
+    return ""
 
 
-def _still_waiting(subject: str, survey: Survey, own_kind: str = "") -> str:
-    languages = survey.incidents.get(LANGUAGES.key(subject))
-    return REPLACED if languages and languages.red else _still_stopped(subject, survey, own_kind)
+def _still_waiting(ended: AlertFacts, survey: Survey) -> str:
+    scope = Scope(ended.contest, frozenset(ended.pools), ended.extent)
+    languages = survey.incidents.get(LANGUAGES.key(scope))
+    return REPLACED if languages and languages.red else _still_stopped(ended, survey)
 
 
-def _still_lacking(contest: str, survey: Survey) -> str:
-    if any(key.startswith(LANGUAGES.key(_place_of(contest))) for key in survey.incidents):
+def _still_lacking(ended: AlertFacts, survey: Survey) -> str:
+    if LANGUAGES.name in _kinds_about(ended.contest, survey):
         return REPLACED
     if Runner.objects.filter(state=RunnerState.REVOKED, revoked_at__gt=survey.now - FRESH).exists():
         return "A runner was removed. Teams cannot choose a language that no runner has."
-    return _still_stopped(contest, survey)
+    return _still_stopped(ended, survey)
 
 
-def _judged_again(contest: str, survey: Survey) -> str:
-    return f"{_title_of(contest, survey)} is judged again."
+def _judged_again(ended: AlertFacts, survey: Survey) -> str:
+    return f"{_title_of(ended.contest, survey)} is judged again."
 
 
-_work_kind = functools.partial(Kind, for_colleagues=True, hidden_by_maintenance=True)
-CONTEST = _work_kind("contest", FixPage.RUNNERS, "submissions-wait", _still_stopped, _judged_again, level=Level.STOPPED)
-LANGUAGES = _work_kind("languages", FixPage.RUNNERS, "submissions-wait", _still_lacking)
-STUCK = _work_kind("stuck", FixPage.RUNNERS, "submissions-wait", _still_waiting, level=Level.STOPPED)
-SLOW = _work_kind("slow", FixPage.LANES, "submissions-wait", functools.partial(_still_waiting, own_kind="slow"), level=Level.BEHIND)
-NO_LIMIT = _work_kind("no_limit", FixPage.JOBS, "a-problem-cannot-be-judged-or-run", functools.partial(_still_stopped, own_kind="no_limit"))
-NO_TESTS = _work_kind("no_tests", FixPage.JOBS, "a-problem-cannot-be-judged-or-run", functools.partial(_still_stopped, own_kind="no_tests"))
-EXTERNAL_OFF = _work_kind(
-    "external_off", FixPage.MAINTENANCE, "judging-is-paused", functools.partial(_still_stopped, own_kind="external_off")
+_work_kind = functools.partial(
+    Kind,
+    section="submissions-wait",
+    why_not_fixed=_still_stopped,
+    for_colleagues=True,
+    hidden_by_maintenance=True,
 )
+CONTEST = _work_kind("contest", FixPage.RUNNERS, good_news=_judged_again, level=Level.STOPPED)
+LANGUAGES = _work_kind("languages", FixPage.RUNNERS, why_not_fixed=_still_lacking)
+STUCK = _work_kind("stuck", FixPage.RUNNERS, why_not_fixed=_still_waiting, level=Level.STOPPED)
+SLOW = _work_kind("slow", FixPage.LANES, why_not_fixed=_still_waiting, level=Level.BEHIND)
+NO_LIMIT = _work_kind("no_limit", FixPage.JOBS, section="a-problem-cannot-be-judged-or-run")
+NO_TESTS = _work_kind("no_tests", FixPage.JOBS, section="a-problem-cannot-be-judged-or-run")
+EXTERNAL_OFF = _work_kind("external_off", FixPage.MAINTENANCE, section="judging-is-paused")
 MAINTENANCE = Kind("maintenance", FixPage.MAINTENANCE, "judging-is-paused", measured_again, for_colleagues=True)
 STATES = {kind.name: kind.level for kind in (TOO_FEW, BEHIND, SLOW, STUCK, CONTEST)}
 KINDS = dict.fromkeys(ABOUT_RUNNERS, STUCK) | {
@@ -128,7 +134,10 @@ KINDS = dict.fromkeys(ABOUT_RUNNERS, STUCK) | {
 
 @dataclass(frozen=True, slots=True)
 class Gap:
-    """A contest's problem that no runner takes, in one `language` or in any. It `is_helped` if a fallback does."""
+    """A contest's problem that no runner of its pools takes, in one `language` or in any.
+
+    It `is_helped` if a fallback takes it.
+    """
 
     work: ExpectedWork
     language: str
@@ -152,7 +161,10 @@ class Gap:
 
 @source("waiting work", CONTEST, LANGUAGES, STUCK, SLOW, NO_LIMIT, NO_TESTS, EXTERNAL_OFF, BEHIND, TOO_FEW, HOLDING, MAINTENANCE)
 def of_work(survey: Survey) -> list[Alert]:
-    """Return one alert for each fault. Waiting jobs add none to their contest's."""
+    """Return one alert for each fault.
+
+    Jobs that wait because of a gap get no alert of their own.
+    """
     if is_without_server(survey):
         return []
     if survey.installation.level != Maintenance.OPEN:
@@ -163,9 +175,9 @@ def of_work(survey: Survey) -> list[Alert]:
     waiting, heaps = _sorted_heaps(gaps, behind, survey)
     problems = Counter(work.contest for work in survey.expected)
     alerts = list(_of_gaps(gaps, waiting, problems, survey))
-    # The jury's solutions and rejudgings in a dead pool are a part of the same outage.
-    dead = {pool for alert in alerts if alert.obstacle not in STEPPED_OVER for pool in alert.pools}
-    heaps = [heap for heap in heaps if heap.oldest_of_teams or not heap.wait.need.pools <= dead or _kind_of(heap, survey) is not STUCK]
+    outages = [alert for alert in alerts if alert.obstacle not in STEPPED_OVER]
+    dead = {pool for alert in outages for pool in alert.pools}
+    heaps = [heap for heap in heaps if not _is_part_of_outage(heap, dead, survey)]
     alerts += [*behind, *_of_heaps(heaps, problems, survey)]
 
     helped = [alert for alert in alerts if alert.kind is TOO_FEW]
@@ -173,6 +185,13 @@ def of_work(survey: Survey) -> list[Alert]:
     for short in list(too_few_alerts(helped, alerts, survey)):
         alerts = _with_shortage(alerts, short)
     return [*_with_offers(alerts, gaps, survey), *holding_alerts(survey.heaps, survey.now)]
+
+
+def _is_part_of_outage(heap: Heap, dead: set[str], survey: Survey) -> bool:
+    """Return True for jury solutions and rejudgings in dead pools. They need no further alert."""
+    if heap.oldest_of_teams:
+        return False
+    return heap.wait.need.pools <= dead and _kind_of(heap, survey) is STUCK
 
 
 def _sorted_heaps(gaps: Sequence[Gap], behind: Sequence[Alert], survey: Survey) -> tuple[Counter[Gap], list[Heap]]:
@@ -183,9 +202,9 @@ def _sorted_heaps(gaps: Sequence[Gap], behind: Sequence[Alert], survey: Survey) 
     lanes_behind = {lane for alert in behind for lane in alert.concerns}
     waiting: Counter[Gap] = Counter()
     others = []
-    # Private work that waits is cancelled soon, which has an alert of its own.
-    for heap in (heap for heap in survey.heaps if heap.wait.need.problem_type not in PRIVATE_WORK):
-        if Obstacle.MISSING_FILE in heap.wait.lasting:
+    for heap in survey.heaps:
+        # Private work that waits is cancelled soon. That and missing files have their own alerts.
+        if heap.wait.need.problem_type in PRIVATE_WORK or Obstacle.MISSING_FILE in heap.wait.lasting:
             continue
         gap = next((gap for gap in gaps_by_lane[heap.lane] if gap.holds_up(heap)), None)
         is_helped = _is_helped(heap, survey)
@@ -204,6 +223,7 @@ def _is_helped(heap: Heap, survey: Survey) -> bool:
 
 
 def _with_fallback(alert: Alert, survey: Survey) -> Alert:
+    """Add to an alert's cause what the fallbacks do for its work."""
     if alert.level is not Level.BEHIND and alert.obstacle not in ABOUT_RUNNERS:
         return alert
     does = "judges, but does not keep up" if alert.level is Level.BEHIND else "judges meanwhile"
@@ -213,13 +233,13 @@ def _with_fallback(alert: Alert, survey: Survey) -> Alert:
 
 
 def _with_shortage(alerts: Sequence[Alert], short: Alert) -> list[Alert]:
-    """The worst state wins: if the pool is behind too, the shortage becomes the cause of that alert."""
+    """Add a shortage to the alerts. If the pool is behind too, it becomes that alert's cause."""
     merged, left = [], short.concerns
     for alert in alerts:
         if alert.level is not Level.BEHIND or alert.pools.isdisjoint(short.pools):
             merged.append(alert)
             continue
-        # Only an alert that names no contest may concern the others.
+        # Only an alert about a whole pool may be shown to the pool's other contests.
         concerns = alert.concerns | short.concerns if alert.kind is BEHIND else alert.concerns
         left -= concerns
         cause, remedy = f"{short.headline} {alert.cause}".strip(), f"{short.remedy} {alert.remedy}"
@@ -228,7 +248,7 @@ def _with_shortage(alerts: Sequence[Alert], short: Alert) -> list[Alert]:
 
 
 def _with_offers(alerts: Sequence[Alert], gaps: Sequence[Gap], survey: Survey) -> Iterator[Alert]:
-    """Add a remedy to the worst alerts about a lack of runners. Those about one pool all get the same."""
+    """Offer other runners in the worst alerts about a lack of runners, once for each pool."""
     lacking = [alert for alert in alerts if alert.red and alert.obstacle in ABOUT_RUNNERS]
     alike: dict[object, list[Alert]] = defaultdict(list)
     for alert in sorted(lacking, key=lambda alert: (not alert.stops_contest, -alert.waiting)):
@@ -242,9 +262,8 @@ def _with_offers(alerts: Sequence[Alert], gaps: Sequence[Gap], survey: Survey) -
         offers |= dict.fromkeys((alert.key for alert in group), offer)
     for alert in alerts:
         offer = offers.get(alert.key, replace(alert, remedy=""))
-        remedy = " ".join(
-            filter(None, [reinstalled(survey, alert.pools) if alert.pools and alert.obstacle else "", alert.remedy, offer.remedy])
-        )
+        hint = reinstalled(survey, alert.pools) if alert.pools and alert.obstacle else ""
+        remedy = " ".join(filter(None, [hint, alert.remedy, offer.remedy]))
         yield replace(alert, remedy=remedy, button=offer.button, dialog=offer.dialog, permission=offer.permission)
 
 
@@ -276,7 +295,8 @@ def _with_offer(alert: Alert, gaps: Sequence[Gap], survey: Survey) -> Alert:
 def _with_resuming(alert: Alert, pools: set[str], survey: Survey) -> Alert:
     """Add the note of the latest pause, and the button that ends it."""
     paused = [group for group in survey.groups if status_of(group.sample) == "paused"]
-    page = Pool.objects.filter(name__in=[name for group in paused for name in group.sample.pools & pools]).first()
+    names = [name for group in paused for name in group.sample.pools & pools]
+    page = Pool.objects.filter(name__in=names).first()
     if page is None:
         return alert
     runners = Runner.objects.filter(serves(page.name), state=RunnerState.APPROVED).exclude(paused_at=None)
@@ -311,12 +331,13 @@ def _gaps(survey: Survey) -> Iterator[Gap]:
         # Teams cannot choose a language that no approved runner has.
         if obstacle is not None and (cover.is_offered or not language):
             yield Gap(work, language, obstacle, cover, fallback_takes(cover.work, survey))
-        # Another maker's runner may take it without one.
+        # Check for obstacles too, because another maker's runner may need no time limit.
         if cover.lacks_limit and cover.obstacles:
             yield Gap(work, language, Obstacle.NO_LIMIT, cover)
 
 
 def _of_gaps(gaps: Sequence[Gap], waiting: Counter[Gap], problems: Counter[UUID], survey: Survey) -> Iterator[Alert]:
+    """Yield one alert for each contest and kind of gap."""
     if not gaps:
         return
     waits = explain_coming([gap.cover.work for gap in gaps], lambda: survey.groups)
@@ -333,16 +354,16 @@ def _of_gaps(gaps: Sequence[Gap], waiting: Counter[Gap], problems: Counter[UUID]
         grouped[gap.kind, gap.work.contest, gap.is_helped].append(gap)
     # A pool is stopped for a contest if it judges none of that contest's problems.
     stopped = {gap.work for gap in gaps if gap.kind is CONTEST}
-    with_own_runner = {(work.contest, work.pools) for work in survey.expected if work not in stopped and not work.is_external}
+    served = [work for work in survey.expected if work not in stopped and not work.is_external]
+    with_own_runner = {(work.contest, work.pools) for work in served}
     with_fallback = {(gap.work.contest, gap.work.pools) for gap in gaps if gap.is_helped}
-    for (kind, place, is_helped), alike in grouped.items():
+    for (kind, contest, is_helped), alike in grouped.items():
         first, works = alike[0], [gap.work for gap in alike]
         causes = dict.fromkeys(cause(gap.obstacle, gap.cover.work) for gap in alike)
         alert = Alert(
             kind,
             _cannot_be_judged(works, problems),
             REMEDIES.get(first.obstacle, ""),
-            subject=place,
             stops_contest=any(work.is_running for work in works),
             cause=" ".join(list(causes)[:MOST_CAUSES]),
             concerns=frozenset(work.lane for work in works),
@@ -357,19 +378,26 @@ def _of_gaps(gaps: Sequence[Gap], waiting: Counter[Gap], problems: Counter[UUID]
         if first.language:
             alert = _of_languages(alert, alike)
         judged = with_own_runner if is_helped else with_own_runner | with_fallback
-        unjudged = [work for work in works if kind is CONTEST and (place, work.pools) not in judged]
+        unjudged = [work for work in works if kind is CONTEST and (contest, work.pools) not in judged]
         pools = {pool for work in unjudged for pool in work.pools}
-        alert = replace(alert, pools=frozenset(pools), subject=place if pools or kind is not CONTEST else f"{place}{IN_PART}")
+        extent = Extent.IN_PART if kind is CONTEST and not pools else Extent.WHOLE
+        alert = replace(alert, pools=frozenset(pools), scope=Scope(contest, extent=extent))
         if is_helped:
             languages = f"{listed(language_title(gap.language) for gap in alike)} in " if first.language else ""
-            alert = _as_helped(replace(alert, headline=f"Only the fallback judges {languages}{_named(works, problems)}."), place)
+            headline = f"Only the fallback judges {languages}{_named(works, problems)}."
+            alert = _as_helped(replace(alert, headline=headline))
         if alert.waiting or not first.work.is_trial:
             yield alert
 
 
-def _as_helped(alert: Alert, place: UUID | str) -> Alert:
-    """Work that a fallback judges is not stopped. If it is all the work of some pools, those are short of runners."""
-    return replace(alert, kind=TOO_FEW if alert.pools else alert.kind, subject=f"{place}{HELPED}", stops_contest=False)
+def _as_helped(alert: Alert) -> Alert:
+    """Change an alert for work that a fallback judges.
+
+    That work is not stopped. If it is all the work of some pools, they are short of runners.
+    """
+    kind = TOO_FEW if alert.pools else alert.kind
+    scope = replace(alert.scope, extent=Extent.HELPED)
+    return replace(alert, kind=kind, scope=scope, stops_contest=False)
 
 
 def _cannot_be_judged(works: Sequence[ExpectedWork], problems: Counter[UUID]) -> str:
@@ -406,17 +434,19 @@ def _of_languages(alert: Alert, gaps: Sequence[Gap]) -> Alert:
 
 
 def _of_heaps(heaps: Sequence[Heap], problems: Counter[UUID], survey: Survey) -> Iterator[Alert]:
+    """Yield one alert for each contest or set of pools, and each reason why its jobs wait."""
     works = {work.lane: work for work in survey.expected}
-    grouped: dict[tuple[Kind, UUID | str, bool], list[Heap]] = defaultdict(list)
+    grouped: dict[tuple[Kind, Scope, bool], list[Heap]] = defaultdict(list)
     for heap in heaps:
-        place = works[heap.lane].contest if heap.lane in works else _pools_of(heap)
+        work = works.get(heap.lane)
+        scope = Scope(work.contest) if work else Scope(pools=heap.wait.need.pools)
         if kind := _kind_of(heap, survey):
-            grouped[kind, place, _is_helped(heap, survey)].append(heap)
+            grouped[kind, scope, _is_helped(heap, survey)].append(heap)
 
     # The longest wait is in front.
-    for (kind, place, is_helped), alike in grouped.items():
+    for (kind, scope, is_helped), alike in grouped.items():
         of_contest = [works[heap.lane] for heap in alike if heap.lane in works]
-        subject = f"to {_named(of_contest, problems)}" if of_contest else f"in the pool {_pools_of(alike[0])}"
+        subject = f"to {_named(of_contest, problems)}" if of_contest else f"in the pool {scope}"
         alert = _of_heap(kind, f"Submissions {subject}", alike[0])
         if kind is SLOW and all(_can_wait(heap, survey) for heap in alike):
             alert = replace(alert, red=False)
@@ -424,24 +454,23 @@ def _of_heaps(heaps: Sequence[Heap], problems: Counter[UUID], survey: Survey) ->
         stops_all = kind is STUCK and not all(heap.wait.needs_room for heap in alike)
         pools = alike[0].wait.need.pools
         is_whole = kind is SLOW or (kind is STUCK and not of_contest and not own_runners(pools, survey).working)
+        is_part_of_pool = kind is STUCK and not is_whole and not of_contest
         alert = replace(
             alert,
-            subject=f"{place}{IN_PART}" if kind is STUCK and not (is_whole or of_contest) else place,
+            scope=replace(scope, extent=Extent.IN_PART) if is_part_of_pool else scope,
             pools=pools if is_whole else frozenset(),
             stops_contest=stops_all and any(work.is_running for work in of_contest),
             concerns=frozenset(heap.lane for heap in alike),
             waiting=sum(heap.depth for heap in alike),
         )
-        yield _as_helped(alert, place) if is_helped else alert
+        yield _as_helped(alert) if is_helped else alert
 
 
 def _can_wait(heap: Heap, survey: Survey) -> bool:
-    is_moving = any(backlog.estimate for pool, backlog in survey.backlogs.items() if pool in heap.wait.need.pools)
+    """Return True for homework or practice in a queue that is slow, but moves."""
+    moving = {pool for pool, backlog in survey.backlogs.items() if backlog.estimate}
+    is_moving = not moving.isdisjoint(heap.wait.need.pools)
     return is_moving and heap.lane in survey.patient_lanes
-
-
-def _pools_of(heap: Heap) -> str:
-    return ", ".join(sorted(heap.wait.need.pools))
 
 
 def _kind_of(heap: Heap, survey: Survey) -> Kind | None:

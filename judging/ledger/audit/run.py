@@ -200,5 +200,6 @@ def _remember(outcome: Outcome) -> None:
             threads=outcome.threads,
             skipped=outcome.skipped,
             diverged=outcome.diverged,
+            thread=outcome.divergences[0].place.thread if outcome.divergences else None,
             words=outcome.words,
         )

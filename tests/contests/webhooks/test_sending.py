@@ -16,8 +16,9 @@ from contests.webhooks import sender as senders
 from contests.webhooks.upkeep import alerts_of_webhooks, delete_old_messages
 from judging import queue
 from judging.alerts.current import current_alerts
-from judging.alerts.incidents import news_for
+from judging.alerts.news import news_for
 from judging.capacity.survey import Survey
+from judging.models import AlertFacts
 from tests.factories import StaffFactory, logged_in
 from tests.support.levels import first_in_gate
 from tests.support.patience import until
@@ -261,5 +262,7 @@ def test_a_failing_webhook_is_resolved_only_when_its_messages_arrive(cup, receiv
     else:
         Webhook.objects.update(followed_at=F("followed_at") - timedelta(minutes=9))
 
-    [ending] = news_for({f"webhook-failing {receiver.webhook.id}": "It keeps failing."}, {}).ended
+    subject = str(receiver.webhook.id)
+    told = AlertFacts(f"webhook-failing {subject}", "It keeps failing.", "webhook-failing", subject)
+    [ending] = news_for({told.key: told}, {}).ended
     assert ending.why_not_fixed == why

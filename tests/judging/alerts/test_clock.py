@@ -1,5 +1,6 @@
 """A clock that is set back stops nothing in silence."""
 
+import io
 from datetime import timedelta
 
 import pytest
@@ -9,7 +10,6 @@ from config.shared.database import Clock, is_recent, recent
 from config.shared.registry import Every
 from contests.admin.submissions.waiting import why
 from judging import queue
-from judging.alerts import ping
 from judging.alerts.checks.clock import correct_future_times
 from judging.alerts.current import current_alerts
 from judging.alerts.watch import watch
@@ -169,7 +169,7 @@ def test_a_silent_runner_with_a_lease_from_the_future_is_a_red_alert_that_leads_
 def test_alerts_and_pings_do_not_wait_for_the_clock_to_catch_up(hall_1, clock, receiver, settings, monkeypatch):
     pings = []
     settings.PING_URL = "http://127.0.0.1:1/"
-    monkeypatch.setattr(ping, "_call", lambda: pings.append(1))
+    monkeypatch.setattr("urllib.request.urlopen", lambda *_, **__: pings.append(1) or io.BytesIO())
     reference_runner("hall-2")
     describe(hall_1, fault=FULL)
     watch()

@@ -15,7 +15,6 @@ from django.test import Client
 from config.shared.registry import PERIODIC, Every
 from config.standalone import parts
 from config.standalone.needless_jobs import is_needless
-from contests.matters import TROUBLES
 from judging import queue
 from judging.alerts.checks.queue import of_the_ledger, of_the_reaper
 from judging.alerts.checks.servers import note_server
@@ -51,7 +50,8 @@ def plant(patch, name, fault=broken):
         work.__module__ = step.work.__module__
         return replace(step, work=work)
 
-    patch.setattr(PERIODIC, "_added", [planted(step) if str(step) == name else step for step in PERIODIC])
+    steps = [planted(step) if str(step) == name else step for step in periodic.PERIODIC]
+    patch.setattr(periodic, "PERIODIC", steps)
     for source in (*SOURCES, *ALERTS):
         if source.name == name:
             patch.setattr(source, "find", fault)
@@ -212,7 +212,7 @@ def test_a_step_whose_items_meet_locks_has_failed(db, monkeypatch):
 
 
 def test_the_overview_opens_while_a_features_troubles_cannot_be_read(hall_1, operator, monkeypatch):
-    monkeypatch.setattr(TROUBLES, "_added", [broken])
+    monkeypatch.setattr("contests.matters.TROUBLES", [broken])
 
     assert "cannot check the contests' problems" in words(operator.get("/admin/contest/school/"))
     assert "unchecked" in [alert["kind"] for alert in operator.get("/api/v1/alerts").json()["alerts"]]

@@ -5,10 +5,10 @@ import threading
 
 import pytest
 
-from judging.alerts.incidents import Ending, News
 from judging.alerts.messages import message_of
+from judging.alerts.news import Ending, News
 from judging.alerts.receivers import Address, Message, Reached
-from judging.models import Incident
+from judging.models import AlertFacts, Incident
 from tests.support.alert_receiver import receiving
 
 pytestmark = pytest.mark.quick
@@ -37,8 +37,11 @@ def test_hundreds_of_contests_are_one_short_message(settings):
     assert "And 295 more of this kind." in message.body
 
 
-def test_only_what_was_mended_is_called_resolved():
-    ended = [Ending("unwell 1", "hall-1 is unwell."), Ending("unwell 2", "hall-2 is unwell.", "The runner was paused.")]
+def test_only_what_was_fixed_is_called_resolved():
+    ended = [
+        Ending(AlertFacts("unwell 1", "hall-1 is unwell.", "unwell")),
+        Ending(AlertFacts("unwell 2", "hall-2 is unwell.", "unwell"), "The runner was paused."),
+    ]
 
     message = message_of(News([], ended))
 

@@ -11,7 +11,10 @@ from contests.pools.routing import retag_activity
 from judging import queue
 from judging.admin.pool_rows import pool_rows, with_tiles
 from judging.alerts import incidents
+from judging.alerts.messages import ended_paragraphs
+from judging.alerts.news import news_for
 from judging.capacity.survey import Survey
+from judging.models import Incident
 from runners.models import Pool, Runner
 from tests import factories
 from tests.support.fleets import Fleet
@@ -131,12 +134,13 @@ def test_the_alert_names_its_cause_and_its_offer_mends_it(site, operator):
     cut(site, 9)
     [alert] = alerts("too_few")
     assert alert.words == "9 of 12 runners in hall are away: it needs 9, has 3. A new job waits 0 s."
-    told = {alert.key: alert.headline}
+    incidents.record([alert])
+    told = {alert.key: Incident.objects.get().facts}
 
     assert OpenForm(operator, str(alert.dialog)).send()
 
     incidents.record(alerts("too_few"))
-    assert incidents.news_for(told, {}).ended == [(alert.key, "The pool hall has enough runners again.", "")]
+    assert ended_paragraphs(news_for(told, {}).ended) == ["Resolved: The pool hall has enough runners again."]
 
 
 def test_a_dead_pool_has_one_alert(site):

@@ -270,10 +270,14 @@ def test_a_row_says_which_waiting_jobs_a_new_one_passes(site, operator):
 class Outage:
     """Lets minutes pass, in which only some runners call, and returns the messages of that time."""
 
-    def __init__(self, site, receiver):
-        self.site, self.receiver = site, receiver
+    def __init__(self, site, receiver, pool):
+        """Give the hall's pool this name. The messages are returned as if it were still called hall."""
+        self.site, self.receiver, self.pool = site, receiver, pool
         self.long_gone = []
-        name_fallback("hall", "spare")
+        Pool.objects.filter(name="hall").update(name=pool)
+        runners("hall").update(tags=[pool])
+        retag_activity(site.seniors.id, pools=[pool])
+        name_fallback(pool, "spare")
 
     def __call__(self, *, hall, spare, minutes=2):
         for _ in range(minutes):
@@ -283,14 +287,14 @@ class Outage:
             cut(self.site, 6 - spare, "spare")
             queue.sweep()
             watch()
-        messages = list(self.receiver.messages)
+        messages = [message.replace(self.pool, "hall") for message in self.receiver.messages]
         self.receiver.messages.clear()
         return messages
 
 
-@pytest.fixture
-def outage(site, receiver):
-    return Outage(site, receiver)
+@pytest.fixture(params=["hall", "a, b", "a helped"])
+def outage(request, site, receiver):
+    return Outage(site, receiver, request.param)
 
 
 def test_each_worsening_is_sent_once_and_a_short_improvement_is_not(site, outage):
@@ -353,7 +357,7 @@ def test_a_contest_that_ends_in_an_outage_ends_its_alert(site, outage):
 
 def test_runners_that_were_gone_long_before_do_not_hold_back_the_recovery(site, outage):
     without_forecast(site)
-    old = factories.RunnerFactory.create_batch(20, tags=["hall"], state="approved")
+    old = factories.RunnerFactory.create_batch(20, tags=[outage.pool], state="approved")
     outage.long_gone = [runner.id for runner in old]
 
     for _ in range(2):

@@ -3,6 +3,7 @@
 from datetime import timedelta
 
 import pytest
+from django.db import connection
 
 from contests.models import Activity, ContestOptions, Reservation
 from contests.pools.priority import prioritise_contest
@@ -11,7 +12,7 @@ from judging import queue
 from judging.alerts.checks.pools import BEHIND
 from judging.alerts.checks.work import SLOW
 from judging.alerts.current import current_alerts
-from judging.capacity import history
+from judging.capacity import history, waits
 from judging.capacity.backlogs import backlogs
 from judging.capacity.place_in_queue import waiting
 from judging.models import Job, Lane
@@ -246,7 +247,7 @@ def test_a_large_pool_folds_into_counts_and_keeps_what_needs_a_person(site, oper
 
 @pytest.mark.gate
 def test_the_alerts_show_when_the_pools_cannot_be_read(operator, monkeypatch):
-    monkeypatch.setattr("judging.capacity.waits._HEAPS", "SELECT 1 / 0")
+    monkeypatch.setattr(waits, "heaps", lambda **_: connection.cursor().execute("SELECT 1 / 0"))
 
     page = words(operator.get("/admin/health/"))
 

@@ -69,7 +69,7 @@ def test_while_the_storage_takes_no_file_the_uptime_check_fails(hall_1, receiver
         raise StorageUnavailable
 
     with monkeypatch.context() as patch:
-        patch.setattr(uploads, "_try_storage", refuse)
+        patch.setattr(uploads, "storage", refuse)
         minutes(2, hall_1)
         assert Client().get(UPTIME_CHECK).status_code == 503
     minutes(1, hall_1)

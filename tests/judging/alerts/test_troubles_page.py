@@ -3,9 +3,9 @@
 import pytest
 
 from config.launch import PROJECT
-from judging.alerts.current import declared_kinds, kind_for
-from judging.alerts.incidents import News
+from judging.alerts.current import declared_kinds, kind_named
 from judging.alerts.messages import message_of
+from judging.alerts.news import News
 from judging.models import Incident
 
 pytestmark = pytest.mark.quick
@@ -19,13 +19,13 @@ def test_every_section_that_alerts_name_is_in_the_manual():
 
 
 def test_an_unknown_kind_gets_the_whole_page():
-    assert kind_for("notepad").manual_section == "operate/troubles.html"
+    assert kind_named("notepad").manual_section == "operate/troubles.html"
 
 
 def test_a_message_links_to_each_section_once(settings):
     settings.PUBLIC_URL = "https://judge.example.org"
-    keys = ["unwell 1", "unwell 2", "contest 3"]
-    begun = [Incident(key=key, words="It is broken.", remedy="Mend it.") for key in keys]
+    kinds = ["unwell", "unwell", "contest"]
+    begun = [Incident(kind=kind, words="It is broken.", remedy="Fix it.") for kind in kinds]
 
     message = message_of(News(begun, ended=[]))
 

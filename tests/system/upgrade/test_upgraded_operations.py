@@ -10,7 +10,7 @@ from contests.models import MessageState, Participant, Webhook
 from contests.submissions.erase import erase_participant
 from contests.webhooks import managing
 from judging.alerts.current import current_alerts
-from judging.alerts.incidents import GRACE
+from judging.alerts.news import GRACE
 from judging.alerts.receivers import Address, Reached
 from judging.alerts.watch import watch
 from judging.models import ApiToken, Incident, KeptAnswer
