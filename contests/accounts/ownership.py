@@ -23,7 +23,7 @@ from judging.models import LedgerRecord, Submission
 
 OF_AN_OPERATOR = "It is an operator's account: an administrator can change its password."
 BY_OPENID = "It logs in through OpenID."
-BY_CODE = "It only holds a place until its personal code is entered."
+BY_CODE = "It only holds an entry until its personal code is entered."
 NOT_OURS = "Your organizer did not make this account: an administrator can change its password."
 NOT_ONLY_HERE = "It also belongs somewhere outside your classes: an administrator can change its password."
 USED_ELSEWHERE = "It is in use in a contest of another organizer: an administrator can change its password."

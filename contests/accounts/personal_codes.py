@@ -76,7 +76,7 @@ def redeem(typed: str, account: User) -> Activity:
         if locked.is_staff or locked.is_superuser:
             raise EnrolmentClosed(_("Operators cannot take part. Log out first."))
         if place.activity.participants.filter(user=account).exists():
-            raise EnrolmentClosed(_("Your account has a place there already, so it cannot use this code. Ask the organisers."))
+            raise EnrolmentClosed(_("Your account has an entry there already, so it cannot use this code. Ask the organisers."))
         placeholder = place.user_id
         _move(place, to=account)
         TeamProfile.objects.filter(team=place).update(code_state=CodeState.USED)

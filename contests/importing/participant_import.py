@@ -147,7 +147,7 @@ def _check_codes(activity: UUID, lines: list[Line]) -> None:
     if suspects:
         awaited = Participant.objects.filter(user__username__in=suspects, profile__code_state=CodeState.AWAITED)
         for login in awaited.exclude(activity=activity).values_list("user__username", flat=True):
-            suspects[login].faults.append("this login only holds a place in another contest: leave it out")
+            suspects[login].faults.append("this login only holds an entry in another contest: leave it out")
     with_codes = [line for line in lines if line.gets_code]
     if with_codes:
         joined = {word for words in self_joined(activity).values_list("name", "user__username") for word in words}

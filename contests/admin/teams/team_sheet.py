@@ -119,11 +119,11 @@ class NewCodeForm(ConfirmSummaryMixin, ReasonForm):
         else:
             login, name = team.user.get_username(), team.user.get_full_name()
             account = f"{login} ({name})" if name else login
-            yield format_html('<span class="az-warn">The account {} loses the place of {} at once.</span>', account, team.called)
+            yield format_html('<span class="az-warn">The account {} loses the entry of {} at once.</span>', account, team.called)
             yield "That account is not deleted, even if this participant is erased later."
             for place in _other_places(self.request, team):
                 yield format_html(
-                    'It keeps the place of {} in <a class="az-link" href="{}" target="_blank">{}</a>. Choose New code there too.',
+                    'It keeps the entry of {} in <a class="az-link" href="{}" target="_blank">{}</a>. Choose New code there too.',
                     place.name,
                     reverse("admin:contests_participant_change", args=[place.id]),
                     place.activity.title,
@@ -147,7 +147,7 @@ def _other_places(request: HttpRequest, team: Participant) -> list[Participant]:
 def renew_code(request: HttpRequest, team: Participant) -> Secret:
     words = f"{team.name} has a new personal code."
     if others := [place.activity.title for place in _other_places(request, team)]:
-        words += f" The earlier account still has this person's place in {', '.join(others)}. Choose New code there too."
+        words += f" The earlier account still has this person's entry in {', '.join(others)}. Choose New code there too."
     code = personal_codes.renew(team)
     renewed = teams_of(team.activity).get(id=team.id)
     return sheet(request, team.activity, words, {renewed: code})

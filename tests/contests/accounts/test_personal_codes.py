@@ -108,7 +108,7 @@ def test_a_code_works_once_and_one_account_gets_one_place(codes):
 
     assert enter(first, codes[0]).status_code == 302, "She may not have got the first answer."
     assert USED in words(enter(person("2"), codes[0]))
-    assert "has a place there already" in words(enter(first, codes[1]))
+    assert "has an entry there already" in words(enter(first, codes[1]))
     assert enter(person("3"), codes[1]).status_code == 302
 
 
@@ -170,7 +170,7 @@ def test_a_new_code_detaches_a_wrong_account_and_keeps_its_submissions(cup, clie
     session = practice.enter(ada())
     program = cup.sent(ada())
     form = renewal(client)
-    assert "The account mallory loses the place" in form.form.get_text()
+    assert "The account mallory loses the entry" in form.form.get_text()
     assert "work (1 submission) is kept and still counts." in form.form.get_text()
 
     [code] = codes_on(sent(form))
@@ -291,7 +291,7 @@ def test_erasing_asks_again_if_an_account_has_taken_the_place_meanwhile(client, 
 def test_another_contest_s_placeholder_is_refused(client, codes):
     answer = take_in(client, factories.ActivityFactory(slug="later"), f"Team,Login\nAda,{ada().user.username}", with_codes=False)
 
-    assert "only holds a place in another contest" in words(answer)
+    assert "only holds an entry in another contest" in words(answer)
 
 
 @pytest.mark.exhaustive

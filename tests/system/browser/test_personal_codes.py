@@ -123,7 +123,7 @@ def test_a_class_logs_in_through_its_provider(window, live_server, provider, sho
     submit(ben, "algebra")
     ben.goto("/join")
     enter(ben, bens_code)
-    told(ben, "Your account has a place there already")
+    told(ben, "Your account has an entry there already")
     cat = window()
     cat.goto("/join")
     shoot(cat, "codes-join-before-login")

@@ -1,4 +1,4 @@
-"""The last steps of docs/tutorials/operate-runners.md: a hall on Health, and lists that stay up to date."""
+"""The pictures of docs/operate/pools.md: a hall on Health, and lists that stay up to date."""
 
 from datetime import timedelta
 from statistics import median_low
