@@ -23,6 +23,8 @@ EXCEPTIONS = (
     "tests/judging/machine/test_crowd.py",
     "tests/system/overlaps/",
     "tests/system/kill/test_killed_sessions.py",
+    # It upgrades in the middle of an outage.
+    "tests/judging/alerts/test_pool_names.py",
     # It opens each page twice, to compare their costs.
     "tests/judging/alerts/test_kinds.py::test_a_thousand_runners",
     # Each case makes one change twice: unconfirmed, and confirmed.
