@@ -6,13 +6,13 @@ from types import SimpleNamespace
 import pytest
 from django.apps import apps
 from django.db import connection
-from judging.queue.fallbacks import name_fallback
 
 from contests.models import Activity
 from contests.pools.routing import retag_activity
 from judging import queue
 from judging.alerts.watch import watch
 from judging.models import Incident, Installation, Receiver
+from judging.queue.runners.fallbacks import name_fallback
 from runners.models import Runner
 from tests.support.machines import reference_runner
 
