@@ -158,6 +158,8 @@ class Times(Timed, Protocol):
     @property
     def lets_anybody_practise(self) -> bool: ...
     @property
+    def is_confined(self) -> bool: ...
+    @property
     def original(self) -> "Times | None": ...
 
     def parts_in_original(self) -> Mapping[UUID, Scheduled | None]:
@@ -190,6 +192,10 @@ class Access:
     """The problems of a copy for practice that the public cannot read in its original."""
     is_closed: bool = False
     """True in a copy whose original is not open for practice now. It takes no program, and shows no verdict."""
+    is_outside: bool = False
+    """True for a visitor while teams can work in a confined contest. Any team could be that visitor, at home."""
+    secret_lanes: frozenset[UUID] = frozenset()
+    """The problems that another contest keeps secret from this reader. `contests.hidden_twins` finds them."""
 
     @property
     def statements(self) -> bool:
@@ -220,7 +226,11 @@ class Access:
         """Return True when this problem may be read."""
         if problem.lane_id in self.hidden_lanes and not self.early:
             return False
-        return self.shows(problem.round, at=at)
+        return self.shows(problem.round, at=at) and not self.shows_only_letter(problem)
+
+    def shows_only_letter(self, problem: ProblemInPart) -> bool:
+        """Return True for a problem that keeps its column on the scoreboard, although it may not be read."""
+        return self.is_outside or problem.lane_id in self.secret_lanes
 
     def to_standings(self) -> Self:
         """Return the access that a scoreboard needs. It may hang on a wall, so the jury sees no problem early on it."""
@@ -235,10 +245,19 @@ EVERYTHING = Access(contest=True, problems=True, scoreboard=True, frozen_since=N
 """The jury's own pages show everything at any time."""
 
 
-def access_to(contest: Times, role: Role, *, at: datetime, team: UUID | None = None, timetable: Timetable | None = None) -> Access:
+def access_to(
+    contest: Times,
+    role: Role,
+    *,
+    at: datetime,
+    team: UUID | None = None,
+    timetable: Timetable | None = None,
+    secret_lanes: frozenset[UUID] = frozenset(),
+) -> Access:
     """Return what this role sees of the contest's own site at this moment. Results are the same for the jury as for the public.
 
     Without `team`, a team is one that has started no window. A caller that has read the team's `timetable` passes it.
+    A caller that shows problems to a reader passes that reader's `secret_lanes`. They hide nothing from operators.
     """
     times = timetable or contest.timetable(team)
     begun = [part for part in times.parts if part.period.phase(at) is not Phase.COMING and not part.is_cancelled]
@@ -255,6 +274,8 @@ def access_to(contest: Times, role: Role, *, at: datetime, team: UUID | None = N
         cancelled=frozenset(part.id for part in times.parts if part.is_cancelled),
         coming=frozenset(part.id for part in times.parts if part.period.phase(at) is Phase.COMING),
         withheld=withheld_parts(contest.feedback_level, times, at=at),
+        is_outside=role is Role.PUBLIC and contest.is_confined and not times.is_over(at=at),
+        secret_lanes=secret_lanes if role in (Role.PUBLIC, Role.TEAM) else frozenset(),
     )
     if original := contest.original:
         return _within_original(access, contest, original, at=at)

@@ -13,6 +13,7 @@ from contests.admin.answers import WithContests
 from contests.admin.overview.secrets import included_file_matters
 from contests.admin.runners.pools import judged_in_pool
 from contests.admin.teams.admitting import waiting_matters
+from contests.admin.teams.computers import refusal_matters
 from contests.models import Activity, Assignment, Operator, Organization, PersonalTime
 from contests.models.options import is_class
 from contests.models.practice import is_only_practice
@@ -33,6 +34,7 @@ WARM_UP.add(read_running_contests)
 METRICS.add(TaskCollector())
 MATTERS.add(included_file_matters)
 MATTERS.add(waiting_matters)
+MATTERS.add(refusal_matters)
 
 PANELS.add(Panel("operators/pool", "operators/contest/in_pool.html", judged_in_pool))
 

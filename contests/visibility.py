@@ -21,6 +21,7 @@ from config.shared.prepared import Parameter, prepared
 from config.shared.signing import sign, signer
 from contests.access import Role, access_to, ended_now, has_ended, is_over
 from contests.errors import AwaitsAdmission, EnrolmentClosed
+from contests.hidden_twins import secret_lanes_of
 from contests.models import Activity, Assignment, ContestSubmission, Operator, Participant, SubmissionKind, options_of
 from contests.models.submissions import ContestSubmissionQuerySet
 from contests.standings.timetable import Phase, Timetable
@@ -292,7 +293,9 @@ def look_into(user: User, slug: str, *, everything: bool, only: Limit | None = N
     is_jury = everything and reaches(only, found)
     team = Participant.objects.filter(user=user, activity=found).values_list("id", flat=True).first()
     now, times = database_now(), found.timetable(team)
-    access = access_to(found, Role.JURY if is_jury else Role.TEAM if team else Role.PUBLIC, at=now, team=team, timetable=times)
+    role = Role.JURY if is_jury else Role.TEAM if team else Role.PUBLIC
+    secret = secret_lanes_of(found, team, at=now)
+    access = access_to(found, role, at=now, team=team, timetable=times, secret_lanes=secret)
     problems = chain.from_iterable(round_.assignments.all() for round_ in found.rounds.all())
     shown = frozenset(problem.id for problem in problems if access.shows_problem(problem, at=now))
     return Seen(found, shown, times, team)

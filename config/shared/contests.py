@@ -100,8 +100,8 @@ class Contests:
     def awaits_approval(self, account: Any) -> bool:
         return False
 
-    def note_visit(self, request: HttpRequest, account: Any, contest: str) -> None:
-        """Take note that an account calls the contest with this slug."""
+    def enter(self, request: HttpRequest, account: Any, contest: str) -> None:
+        """Take note that an account calls the contest with this slug. Raises a Refusal if it may not from where it is."""
 
 
 ANSWERS = Hook[Contests]()

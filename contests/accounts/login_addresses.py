@@ -10,12 +10,12 @@ from typing import Any, NamedTuple
 
 import structlog
 from django.db import IntegrityError, connection
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.http import HttpRequest
 
 from config.shared.database import Clock
 from contests.models import Activity
-from contests.models.logins import LoginAddress
+from contests.models.logins import Computer, LoginAddress
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.transactions import side_write
 
@@ -82,4 +82,7 @@ def logins_in(contest: Activity) -> QuerySet[LoginAddress]:
 def delete_old_logins() -> bool:
     """Delete the logins whose time is over, and return True if there were any. Every sweep calls this."""
     deleted, _ = LoginAddress.objects.filter(at__lte=Clock() - KEPT_FOR).delete()
-    return deleted > 0
+    # A bound computer stays for as long as its contest can need it.
+    is_unused = Q(is_bound=False) | Q(team__activity__closes_at__lte=Clock() - KEPT_FOR)
+    computers, _ = Computer.objects.filter(is_unused, at__lte=Clock() - KEPT_FOR).delete()
+    return deleted + computers > 0

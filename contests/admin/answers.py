@@ -15,7 +15,6 @@ from config.shared.contests import Contests, MenuGroup
 from config.shared.errors import Unconfirmed
 from config.shared.limit import Limit
 from contests.accounts import logins
-from contests.accounts.login_addresses import note_visit
 from contests.accounts.registration import awaiting_approval
 from contests.admin import menu, search
 from contests.admin.shared import one_path, row_contest
@@ -23,6 +22,7 @@ from contests.changes.effects import sentences_of
 from contests.changes.path import EffectsUnconfirmed, find_effects, make_change
 from contests.models import Activity, Reservation, Round
 from contests.models.options import is_class
+from contests.site.confinement import enter
 from contests.site.wording import worded
 from contests.visibility import JURY, limit_of, permissions_as_colleague
 from judging.models import Submission
@@ -117,5 +117,5 @@ class WithContests(Contests):
     def awaits_approval(self, account: Any) -> bool:
         return awaiting_approval().filter(pk=account.pk).exists()
 
-    def note_visit(self, request: HttpRequest, account: Any, contest: str) -> None:
-        note_visit(request, account, contest)
+    def enter(self, request: HttpRequest, account: Any, contest: str) -> None:
+        enter(request, account, contest)

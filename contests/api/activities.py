@@ -20,7 +20,7 @@ from config.shared.signing import signed
 from contests import visibility
 from contests.api.base import ContestViewSet, is_operator, only_of
 from contests.api.changes import change_if_confirmed, change_times
-from contests.api.new_contest import ActivityChangeSerializer, NewActivitySerializer, new_times
+from contests.api.new_contest import ActivityChangeSerializer, NewActivitySerializer, new_options, new_times
 from contests.api.responses import ActivityList, ActivityWithRounds, EnrolmentDocument, ForecastDocument
 from contests.models import Activity, Assignment
 from contests.pools import routing
@@ -83,7 +83,7 @@ class ActivityViewSet(ContestViewSet):
 
     @extend_schema(request=ActivityChangeSerializer, responses=ActivityWithRounds)
     def partial_update(self, request: Request, slug: str) -> Response:
-        """Give it another title, other times or more time for slow languages, or switch runs."""
+        """Give it another title, other times or more time for slow languages, switch runs, or confine it to a room."""
         self.require(CHANGE)
         contest = self.contest
         asked = self.validated(request.data, ActivityChangeSerializer)
@@ -95,8 +95,9 @@ class ActivityViewSet(ContestViewSet):
             confirm=asked.get("confirm", ""),
             factors=(asked["timeFactors"] or "") if "timeFactors" in asked else None,
             runs=asked.get("runs"),
+            options=new_options(asked),
         )
-        self.note(contest, f"Title, times, time factors or runs changed. {asked['reason']}")
+        self.note(contest, f"Title, times or settings changed. {asked['reason']}")
         return self.retrieve(request, slug)
 
     @extend_schema(responses=ForecastDocument)

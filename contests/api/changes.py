@@ -56,6 +56,7 @@ def change_times(
     confirm: str,
     factors: str | None = None,
     runs: bool | None = None,
+    options: dict[str, object] | None = None,
 ) -> None:
     """`describe` gets the contest as it is under the lock."""
 
@@ -69,6 +70,8 @@ def change_times(
         if runs is not None:
             for each in Activity.objects.filter(Q(id=contest.id) | Q(practice_for=contest)):
                 ContestOptions.objects.update_or_create(activity=each, defaults={"runs": runs})
+        if options:
+            ContestOptions.objects.update_or_create(activity_id=contest.id, defaults=options)
         current_attempt().said |= topics_of(plan)
         return Unconfirmed(sentences, mark=plan.mark) if plan.warnings else None
 

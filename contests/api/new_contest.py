@@ -9,7 +9,7 @@ from rest_framework import serializers
 from config.shared.database import database_now
 from contests.access import clock_start, is_frozen
 from contests.models import Activity
-from contests.models.options import is_class
+from contests.models.options import is_class, read_networks
 from contests.problems.time_factors import read_factors
 from contests.schedule.contest_changes import SetTimes
 from contests.schedule.kinds import KINDS
@@ -95,6 +95,24 @@ class ActivityChangeSerializer(ActSerializer):
         help_text="Such as Python x 3. With null, there are none.",
     )
     runs = serializers.BooleanField(required=False, help_text="Whether teams can run programs before they submit.")
+    networks = serializers.CharField(
+        required=False,
+        allow_blank=True,
+        allow_null=True,
+        validators=[read_networks],  # type: ignore[list-item]
+        help_text="Teams work only from these, such as 10.1.2.0/24, 10.1.3.7. With null, from anywhere.",
+    )
+    oneComputer = serializers.BooleanField(required=False, help_text="Whether each team is bound to one computer.")
+
+
+def new_options(asked: dict[str, Any]) -> dict[str, object]:
+    """Return the room's options that an ActivityChangeSerializer asks for."""
+    options: dict[str, object] = {}
+    if "networks" in asked:
+        options["networks"] = read_networks(asked["networks"] or "")
+    if "oneComputer" in asked:
+        options["one_computer"] = asked["oneComputer"]
+    return options
 
 
 def new_times(contest: Activity, asked: dict[str, Any]) -> SetTimes:

@@ -16,7 +16,8 @@ from contests.access import EVERYTHING, Phase, Role, access_to, clock_start, fee
 from contests.api.base import ForTeamViewSet, asked_wait, is_operator, only_of
 from contests.api.new_submission import ProgramSerializer, form_of
 from contests.api.submission_responses import SubmissionDocument, SubmissionList, overrulings
-from contests.errors import NotEnrolled
+from contests.errors import NotEnrolled, ProblemUnknown
+from contests.hidden_twins import secret_lanes_of
 from contests.models import Activity, ContestSubmission, Participant, SubmissionKind, options_of
 from contests.operator_sight import OperatorSight
 from contests.problems.same_judging import outdated_among
@@ -84,6 +85,8 @@ class TeamsSubmissionViewSet(ForTeamViewSet):
 def _send(request: Request, team: Participant, problem: str, *, arrived: datetime, needs_language: bool = False) -> Receipt:
     """Without `needs_language`, a program in an unknown language is taken, and then fails."""
     assignment = submit.assignment_of(team.activity, problem, at=arrived, team=team.id)
+    if assignment.lane_id in secret_lanes_of(team.activity, team.id, at=arrived):
+        raise ProblemUnknown
     key = key_of(request)
     # Before the body is read: what is refused stores nothing.
     submit.admit(team, assignment, key=key, at=arrived)

@@ -44,6 +44,7 @@ LEAKED = {
     Secret.TESTS: f"can get verdicts and each secret test's result for {PROBLEMS}",
     Secret.FAILED_TEST_DATA: f"can read the data of secret tests of {PROBLEMS}",
 }
+HIDING = "But whoever could not read such a problem before does not get it, until you allow that on the overview."
 
 
 @dataclass(frozen=True)
@@ -119,7 +120,9 @@ class Wording:
 
     def learnable_elsewhere(self, found: Sequence[Difference]) -> Iterator[Effect]:
         for one in found:
-            yield from leaks_in_words(self.after, one.lane, new_leaks(one.before, one.after), self.neighbours)
+            leaks = new_leaks(one.before, one.after)
+            yield from leaks_in_words(self.after, one.lane, leaks, self.neighbours)
+            yield from self._hiding(leaks)
 
     def given_away(self, found: Sequence[Difference]) -> Iterator[Effect]:
         for one in found:
@@ -128,6 +131,11 @@ class Wording:
                 what = f"{_leaked(leak.secret, is_later=True)} here, before their time for it is over"
                 text, discreet = (f"{teams_word(contest)} of {name} {what}." for name in (contest.title, "another contest"))
                 yield Effect(text, self._letter(one), discreet_text=discreet, other_contest=contest)
+            yield from self._hiding(new_leaks(one.before, one.after))
+
+    def _hiding(self, leaks: Collection[Leak]) -> Iterator[Effect]:
+        if any(leak.secret is Secret.STATEMENT and leak.place.contest in self.neighbours for leak in leaks):
+            yield Effect(HIDING)
 
     def _plain(self, found: Sequence[Difference]) -> Iterator[Effect]:
         for one in found:

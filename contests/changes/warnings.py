@@ -4,9 +4,11 @@ from collections.abc import Collection, Iterator
 from datetime import datetime
 from itertools import product
 
+from contests.accounts.login_addresses import logins_in
 from contests.changes.effects import PROBLEMS, Effect
 from contests.changes.sentences import moment, names_of, teams_word
 from contests.models import options_of
+from contests.models.options import is_in_networks
 from contests.problems.offered import allowed
 from contests.problems.statements import Statement, statement_of
 from contests.problems.time_factors import other_limits
@@ -30,11 +32,26 @@ def warnings_of(before: Setup, after: Setup, *, now: datetime) -> Iterator[Effec
     yield from _added_too_late(before, after, now)
     if options_of(before.contest).time_factors != options_of(after.contest).time_factors:
         yield from _new_time_limits(before, after)
+    if options_of(before.contest).networks != options_of(after.contest).networks:
+        yield from _doubts_about_networks(after)
     known = [lane for lane in before.problems if before.may_have_shown_solution(lane, at=now)]
     for lane in known:
         if _gets_more_time(before, after, lane, now):
             text = f"{_may_have_read(after)} It is hidden until the new time is over for everybody."
             yield Effect(text, after.problems[lane].slug)
+
+
+def _doubts_about_networks(after: Setup) -> Iterator[Effect]:
+    networks = options_of(after.contest).networks
+    if not networks:
+        return
+    visits = set(logins_in(after.contest).values_list("team", "address"))
+    addresses = {address for _, address in visits}
+    teams = teams_word(after.contest).lower()
+    if not any(is_in_networks(address, networks) for address in addresses):
+        yield Effect(f"None of the {teams} has been seen in these networks yet. If the networks are wrong, all {teams} are refused.")
+    if len(addresses) == 1 and len(visits) > 1:
+        yield Effect(f"All {teams} have come from one address. If that is a proxy's, the networks let in everybody or nobody.")
 
 
 def _new_time_limits(before: Setup, after: Setup) -> Iterator[Effect]:

@@ -70,13 +70,18 @@ def for_all(times: Timetable, team: UUID | None) -> Q:
     return found
 
 
-def teams_yet_to_start(contest: Activity) -> int:
-    """Return how many teams would read a general answer to all only later, because they have not started a window."""
+def teams_yet_to_start(contest: Activity, *, group: str = "") -> int:
+    """Return how many teams, of all or of a group, have not started a window. They read a general answer to all only later."""
     times, now = contest.timetable(of_all=True), database_now()
     begun = [part for part in times.parts if part.length and not part.is_cancelled and part.period.phase(now) is not Phase.COMING]
     sealed = [part for part in begun if times.is_sealed(part, None, at=now)]
-    teams = contest.participants.values_list("id", flat=True) if sealed else ()
+    teams = teams_in(contest, group).values_list("id", flat=True) if sealed else ()
     return sum(any(times.started_at(part, str(team)) is None for part in sealed) for team in teams)
+
+
+def teams_in(contest: Activity, group: str) -> QuerySet[Participant]:
+    """Return the teams of a group. Without one, all."""
+    return contest.participants.filter(groups__contains=[group] if group else [])
 
 
 def seen_by(team: Participant, times: Timetable | None = None) -> QuerySet[Clarification]:
@@ -157,12 +162,14 @@ def announce(activity: Activity, text: str, *, by: str, about: Assignment | None
         return Clarification.objects.create(activity=activity, about=about, answer=said, asked_at=Clock(), **more)
 
 
-def message(team: Participant, text: str, *, by: str, about: Assignment | None = None) -> Clarification:
-    """Tell one team something that it has not asked. Raises NothingSaid."""
+def message(teams: Iterable[Participant], text: str, *, by: str, about: Assignment | None = None) -> list[Clarification]:
+    """Tell each of these teams something that it has not asked. The rows have one time, which joins them. Raises NothingSaid."""
     said = _said(text)
     with one_transaction():
-        more = {"answered_at": Clock(), "answered_by": by}
-        return Clarification.objects.create(activity_id=team.activity_id, team=team, about=about, answer=said, asked_at=Clock(), **more)
+        now = database_now()
+        more = {"about": about, "answer": said, "asked_at": now, "answered_at": now, "answered_by": by}
+        rows = [Clarification(activity_id=team.activity_id, team=team, **more) for team in teams]
+        return Clarification.objects.bulk_create(rows)
 
 
 def mark_read(team: Participant, clarification: UUID) -> None:

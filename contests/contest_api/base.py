@@ -11,12 +11,12 @@ from rest_framework.permissions import SAFE_METHODS
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from contests.accounts.login_addresses import note_visit
 from contests.contest_api.authentication import Login, login_of
 from contests.contest_api.formats import Document
 from contests.contest_api.readers import Reader, reader_of
 from contests.contest_api.versions import CURRENT, Version
 from contests.contest_api.view import View, current_view
+from contests.site.confinement import enter
 from judging.api.authentication import TokenLogin, refuse_other_sites
 from judging.api.base import ApiViewSet
 from judging.api.errors import refusal_of
@@ -70,7 +70,7 @@ class ContestApiView(ApiViewSet):
         reader = reader_of(self.login, self.kwargs["slug"])
         if reader.team:
             account = self.login.user if isinstance(self.login, ApiToken) else self.login
-            note_visit(self.request._request, account, self.kwargs["slug"])
+            enter(self.request._request, account, self.kwargs["slug"])
         return reader
 
     @cached_property

@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from functools import cache
 from uuid import UUID
 
 from django.contrib.auth.models import User
@@ -13,7 +14,9 @@ from config.shared.database import database_now
 from config.shared.limit import may
 from contests.contest_api.authentication import Login
 from contests.contest_api.view import JURY, PUBLIC, Audience
+from contests.hidden_twins import secret_lanes, secret_lanes_of
 from contests.models import Activity, ApiKey, KeyRole, Participant, PersonalTime
+from contests.site.confinement import is_working
 from contests.visibility import JURY as SEES_SUBMISSIONS
 from contests.visibility import limit_of
 from judging.api.authentication import account_of
@@ -47,6 +50,8 @@ class Reader:
     password_hash: str = field(default="", repr=False)
     token: UUID | None = None
     """The API token with which an operator or a team reads."""
+    is_confined: bool = False
+    """True while the team must be in its room. A feed ends when that changes, and the next request is checked."""
 
     @property
     def capabilities(self) -> tuple[str, ...]:
@@ -100,7 +105,7 @@ def reader_of(login: Login, slug: str) -> Reader:
     if isinstance(login, ApiToken):
         return _token_reader(login, found)
     team = found.participants.filter(user=login).values_list("id", flat=True).first() if login else None
-    readers = _team_readers([team]) if team else {Reader(found.id)}
+    readers = _team_readers([team]) if team else {_visitor(found)}
     if not readers:
         raise NotAllowed("This team is disqualified.")
     return readers.pop()
@@ -109,9 +114,9 @@ def reader_of(login: Login, slug: str) -> Reader:
 def still_allowed(readers: Collection[Reader]) -> set[Reader]:
     """Return those who would be the same reader if they asked again now."""
     keys = ApiKey.objects.filter(id__in=[one.key for one in readers if one.key])
-    public = contests_of(None).filter(id__in=[one.contest for one in readers if not one.name]).values_list("id", flat=True)
+    public = contests_of(None).filter(id__in=[one.contest for one in readers if not one.name]).select_related("options")
     teams = _team_readers([one.team for one in readers if one.team])
-    allowed = {*map(_key_reader, keys), *teams, *map(Reader, public), *_token_readers(readers)}
+    allowed = {*map(_key_reader, keys), *teams, *map(_visitor, public), *_token_readers(readers)}
     return allowed & set(readers)
 
 
@@ -137,6 +142,11 @@ def _token_readers(readers: Collection[Reader]) -> Iterator[Reader]:
                 yield reader_of(token, slug)
 
 
+def _visitor(contest: Activity) -> Reader:
+    secret = secret_lanes_of(contest, None, at=database_now())
+    return Reader(contest.id, Audience(secret_lanes=secret, is_outside=contest.is_confined))
+
+
 def _key_reader(key: ApiKey) -> Reader:
     return Reader(key.activity_id, PUBLIC if key.role == KeyRole.PUBLIC else JURY, key.role, key.name, key=key.id)
 
@@ -146,7 +156,15 @@ def _team_readers(teams: list[UUID]) -> set[Reader]:
     for team, part in PersonalTime.objects.filter(team__in=teams).exclude(started_at=None).order_by("round").values_list("team", "round"):
         started[team].append(str(part))
     rows = Participant.objects.filter(id__in=teams, user__is_active=True, disqualification=None).order_by()
-    return {
-        Reader(contest, Audience(started=tuple(started[team])), TEAM, name, team=team, password_hash=password)
-        for team, contest, name, password in rows.values_list("id", "activity", "user__username", "user__password")
-    }
+    secret = cache(lambda contest: secret_lanes(contest, at=database_now(), teams=teams))
+    readers = set()
+    for row in rows.select_related("activity__options", "user"):
+        audience = Audience(started=tuple(started[row.id]), secret_lanes=secret(row.activity)[row.id])
+        reader = Reader(row.activity_id, audience, TEAM, row.user.username, team=row.id)
+        readers.add(replace(reader, password_hash=row.user.password, is_confined=_is_confined(row)))
+    return readers
+
+
+def _is_confined(team: Participant) -> bool:
+    contest = team.activity
+    return contest.is_confined and is_working(contest.timetable(team.id), str(team.id), at=database_now())

@@ -26,10 +26,17 @@ class Audience:
 
     is_jury: bool = False
     started: tuple[str, ...] = ()
+    secret_lanes: frozenset[UUID] = frozenset()
+    is_outside: bool = False
+    """True for the visitors of a confined contest."""
 
     @property
     def name(self) -> str:
-        return "jury" if self.is_jury else digest(self.started)
+        if self.is_jury:
+            return "jury"
+        if self.secret_lanes or self.is_outside:
+            return digest(self.started, sorted(self.secret_lanes), self.is_outside)
+        return digest(self.started)
 
 
 JURY = Audience(is_jury=True)
@@ -133,7 +140,9 @@ class View:
     def _access_at(self, moment: datetime) -> Access:
         if self.audience.is_jury:
             return EVERYTHING
-        return access_to(self.contest, Role.TEAM, at=moment, team=ANY_TEAM, timetable=self.timetable)
+        role = Role.PUBLIC if self.audience.is_outside else Role.TEAM
+        secret = self.audience.secret_lanes
+        return access_to(self.contest, role, at=moment, team=ANY_TEAM, timetable=self.timetable, secret_lanes=secret)
 
 
 def current_view(contest: UUID, audience: Audience) -> View:

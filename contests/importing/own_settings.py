@@ -19,7 +19,7 @@ from contests.errors import PackageRefused
 from contests.importing.documents import Record
 from contests.models import Activity, Assignment, ContestOptions, options_of
 from contests.models.external_ids import problem_ids
-from contests.models.options import FOLLOWED_OPTIONS
+from contests.models.options import FOLLOWED_OPTIONS, read_networks
 from contests.pools.routing import set_time_factors
 from contests.problems.time_factors import read_factors
 from contests.publishing.medals import read_shares
@@ -33,7 +33,7 @@ EXPORTED: Mapping[type[models.Model], tuple[str, ...]] = {
     Activity: ("grain", "submissions_per_minute", "time_zone", "scoreboard_hidden", "penalty_minutes", "compile_errors_cost", "printing"),
     ContestOptions: (
         *("kind", "feedback", "simplified_verdicts", "languages", "runs", "model_solutions", "practice_after_end"),
-        *("olympiad_balloons", "balloons_in_freeze"),
+        *("olympiad_balloons", "balloons_in_freeze", "networks", "one_computer"),
         *("gold_medals", "silver_medals", "bronze_medals", "fits_medals", "medal_shares", "shows_honors"),
     ),
     Assignment: ("submission_limit",),
@@ -127,11 +127,20 @@ def read_own_settings(document: Record, notes: list[str]) -> OwnSettings:
         raise PackageRefused(f"{SETTINGS_KEY}: time_zone must be a name such as Europe/Madrid.") from error
     if shares := options.get("medal_shares"):
         _check_medal_shares(shares)
+    if "networks" in options:
+        options["networks"] = _read_networks(options["networks"])
     try:
         schedule = msgspec.convert(document.get(PARTS_KEY), ExportedParts | None, strict=False)
     except msgspec.ValidationError as error:
         raise PackageRefused(f"{PARTS_KEY}: {error}.") from error
     return OwnSettings(contest, options, _read_factors(document.get(FACTORS_KEY)), schedule)
+
+
+def _read_networks(written: list[str]) -> list[str]:
+    try:
+        return read_networks(" ".join(written))
+    except ValidationError as error:
+        raise PackageRefused(f"{SETTINGS_KEY}: networks: {error.messages[0]}") from error
 
 
 def _check_medal_shares(text: str) -> None:

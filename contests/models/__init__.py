@@ -10,14 +10,14 @@ from contests.models.contests import HEX, POOL_HELP, Activity, Assignment, Grain
 from contests.models.corrections import PointsCorrection
 from contests.models.drops import CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.models.external_ids import AssignmentProfile, GroupProfile
-from contests.models.logins import LoginAddress
+from contests.models.logins import Computer, LoginAddress
 from contests.models.onsite import DeliveredBalloon, Printout
 from contests.models.opinions import Opinion, VerdictCheck
 from contests.models.options import ContestOptions, options_of
 from contests.models.outdated import ChangedLane, KeptVerdict
 from contests.models.personal_time import PersonalTime, WindowLength
 from contests.models.practice import PracticeCopy, PracticeProblem
-from contests.models.problems import StatementPdf, VersionOrigin
+from contests.models.problems import AllowedTwin, StatementPdf, VersionOrigin
 from contests.models.publications import Override, Publication, PublicationWithdrawal
 from contests.models.read_results import ReadResult
 from contests.models.reservations import Reservation, ReservedRunner
@@ -36,6 +36,7 @@ __all__ = [
     "POOL_HELP",
     "AccountOwner",
     "Activity",
+    "AllowedTwin",
     "ApiKey",
     "Assignment",
     "AssignmentProfile",
@@ -43,6 +44,7 @@ __all__ = [
     "ChangedLane",
     "Clarification",
     "Colleague",
+    "Computer",
     "ContestOptions",
     "ContestSubmission",
     "CountdownPause",

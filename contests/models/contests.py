@@ -142,6 +142,12 @@ class Activity(models.Model):
         return options is not None and bool(options.practice_for_all)
 
     @property
+    def is_confined(self) -> bool:
+        """Return True if teams work only from some networks, or at one computer each."""
+        options = getattr(self, "options", None)
+        return options is not None and bool(options.networks or options.one_computer)
+
+    @property
     def original(self) -> "Activity | None":
         """Return the contest that this one is the copy for practice of."""
         # The priority spares all other contests a query.

@@ -1,6 +1,11 @@
 """A director's choices that change no ranking. They are apart from the contest's row, which the ledger records whole."""
 
+import ipaddress
+import re
+from collections.abc import Collection
+
 from django.contrib.postgres.fields import ArrayField
+from django.core.exceptions import ValidationError
 from django.db import models
 
 from contests.access import Feedback, level_for_newcomers
@@ -31,6 +36,9 @@ class ContestOptions(models.Model):
     """The ids of the programming languages that teams may use. Empty: all."""
     joining_code = models.CharField(max_length=32, blank=True, default="")
     """An invitation that a teacher reads out again and again, so it is not hashed."""
+    networks = ArrayField(models.TextField(), default=list, db_default=[], blank=True)
+    """Teams work only from these, as `read_networks` returns them. Empty: from anywhere."""
+    one_computer = models.BooleanField(default=False, db_default=False)
     practice_after_end = models.BooleanField(default=False)
     practice_for_all = models.BooleanField(default=False, db_default=False)
     """Once the contest is over, any account can practise on its problems."""
@@ -91,6 +99,30 @@ def options_for_newcomers(original: Activity) -> dict[str, object]:
         "model_solutions": False,
         "practice_after_end": True,
     }
+
+
+def confined_contests(path: str = "") -> models.Q:
+    """Return `Activity.is_confined` as a query's condition. `path` leads to the contest."""
+    has_networks = models.Q(**{f"{path}options__networks__len__gt": 0})
+    return has_networks | models.Q(**{f"{path}options__one_computer": True})
+
+
+def read_networks(text: str) -> list[str]:
+    """Return the networks in a typed list. A single address is one too. Raises ValidationError."""
+    networks = []
+    for word in re.findall(r"[^\s,;]+", text):
+        try:
+            networks.append(str(ipaddress.ip_network(word, strict=False)))
+        except ValueError:
+            raise ValidationError(f"“{word[:60]}” is not an address, or a network such as 10.1.2.0/24.") from None
+    return list(dict.fromkeys(networks))
+
+
+def is_in_networks(address: str, networks: Collection[str]) -> bool:
+    """Return True if an address is in one of these networks, or if there are none."""
+    if not networks:
+        return True
+    return any(ipaddress.ip_address(address) in ipaddress.ip_network(one) for one in networks)
 
 
 def kind_of(activity: Activity | None) -> str:

@@ -158,6 +158,20 @@ class ReadSolution(models.Model):
         return f"read solution of {self.assignment}"
 
 
+class AllowedTwin(models.Model):
+    """An operator's leave for another contest to show the twin of a `secret` problem (contests/hidden_twins.py)."""
+
+    secret = models.ForeignKey(Assignment, on_delete=models.CASCADE, related_name="+", db_index=False)
+    activity = models.ForeignKey(Activity, on_delete=models.CASCADE, related_name="+")
+
+    class Meta:
+        default_permissions = ()
+        constraints = [models.UniqueConstraint(name="allowed_twin_once", fields=["secret", "activity"])]
+
+    def __str__(self) -> str:
+        return f"{self.secret} in {self.activity}"
+
+
 class CheckedWarnings(models.Model):
     """The warnings about a problem that the jury has answered. They are known by their digests, so a new one is open again."""
 

@@ -5,6 +5,7 @@ from datetime import datetime
 from django.db.models import QuerySet
 
 from contests.access import Role, access_to, ended_now
+from contests.hidden_twins import secret_lanes_of
 from contests.models import Activity, Assignment
 from contests.scoreboard.board import assignments_of
 from contests.visibility import not_over
@@ -19,5 +20,5 @@ def open_contests(among: QuerySet[Activity] | None = None) -> QuerySet[Activity]
 
 def open_problems(contest: Activity, *, at: datetime) -> list[Assignment]:
     """Return the problems that the public may read. A part that was called off keeps its own."""
-    access = access_to(contest, Role.PUBLIC, at=at)
-    return [assignment for assignment in assignments_of(contest) if access.shows(assignment.round, at=at)]
+    access = access_to(contest, Role.PUBLIC, at=at, secret_lanes=secret_lanes_of(contest, None, at=at))
+    return [assignment for assignment in assignments_of(contest) if access.shows_problem(assignment, at=at)]

@@ -49,6 +49,8 @@ class Balloon:
     points: float | None = 100
     is_withheld: bool = False
     day: Day | None = None
+    is_secret: bool = False
+    """True if its readers may not read the problem. Its title is empty then."""
 
 
 @dataclass(frozen=True)
@@ -162,10 +164,12 @@ def _board(live: LiveContest, activity: Activity, access: Access, now: datetime,
     shown_rounds = {round_.id for round_ in rounds.values() if access.shows(round_, at=now)}
     exams = {round_id for round_id in shown_rounds if not access.shows_results(round_id)}
     tasks = [task for task in live.tasks if task.round_id in shown_rounds]
-    if access.hidden_lanes:
-        tasks = [task for task in tasks if access.shows_problem(task, at=now)]
+    if access.hidden_lanes and not access.early:
+        tasks = [task for task in tasks if task.lane_id not in access.hidden_lanes]
     withheld = frozenset(str(task.lane_id) for task in tasks if task.round_id in exams)
     balloons = tuple(balloon(task, place) for place, task in enumerate(tasks))
+    if secret := {str(task.lane_id) for task in tasks if access.shows_only_letter(task)}:
+        balloons = tuple(replace(one, title="", is_secret=True) if one.id in secret else one for one in balloons)
     if withheld:
         balloons = tuple(replace(one, is_withheld=one.id in withheld) for one in balloons)
     shown = {one.id for one in balloons}

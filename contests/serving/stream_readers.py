@@ -16,7 +16,8 @@ from config.server.wsgi_request import Scope, Wsgi, environ_of, headers_of
 from config.server.wsgi_stream import ask
 from config.shared.prepared import InArray, Parameter, prepared
 from contests.access import Role
-from contests.models import Participant
+from contests.models import Activity, Participant
+from contests.models.options import confined_contests
 from contests.serving.batches import Answers, Batches, Turns
 from contests.serving.logins import logged_in
 from contests.site.live.subscription import READER, Reader
@@ -65,9 +66,13 @@ def _readers(slug: str, sessions: list[str]) -> Answers[Reader | None]:
     with limited(settings.DATABASE_CALL_SECONDS), one_read():
         accounts = dict(logged_in(sessions))
         teams = dict(_teams(slug, list(accounts.values())))
+        is_confined = bool(_confined(slug))
     readers = {}
     for session, account in accounts.items():
-        readers[session] = Reader(Role.TEAM, teams[account], account) if account in teams else Reader()
+        if account not in teams:
+            readers[session] = Reader()
+        elif not is_confined:
+            readers[session] = Reader(Role.TEAM, teams[account], account)
     return Answers([readers.get(session) for session in sessions], time.thread_time() - began)
 
 
@@ -75,3 +80,8 @@ def _readers(slug: str, sessions: list[str]) -> Answers[Reader | None]:
 def _teams(slug: Parameter, accounts: Parameter) -> QuerySet[Participant, tuple[int, str]]:
     teams = Participant.objects.filter(InArray(F("user"), accounts), activity__slug=slug)
     return teams.order_by().values_list("user", Cast("id", CharField()))
+
+
+@prepared
+def _confined(slug: Parameter) -> QuerySet[Activity, tuple[str]]:
+    return Activity.objects.filter(confined_contests(), slug=slug).order_by().values_list("slug")

@@ -9,6 +9,7 @@ from django.conf import settings
 from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
+from django.utils.encoding import iri_to_uri
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
 from config.shared.pages.refusals import is_passing, unsent, words_for_teams
@@ -19,6 +20,7 @@ from contests.schedule import practice
 from contests.schedule.store import start_window
 from contests.scoreboard.board import Balloon, Board, board_of
 from contests.site.cells import points_in_words, reached
+from contests.site.confinement import ComputerUnconfirmed, confirm_computer, with_cookie
 from contests.site.languages import commands
 from contests.site.parts import PartState, PartView, end_if_started
 from contests.site.scoreboard import final_of
@@ -141,6 +143,20 @@ def try_out(request: HttpRequest, slug: str) -> HttpResponse:
     return redirect("contest", practice.enter(viewer.team).slug)
 
 
+@require_POST
+def use_computer(request: HttpRequest, slug: str) -> HttpResponse:
+    """Bind the team to this browser, and lead back to the page that asked."""
+    back = request.POST.get("next", "")
+    if not back.startswith(f"/contests/{slug}/"):
+        back = reverse("contest", args=[slug])
+    try:
+        viewer_of(request, slug)
+    except ComputerUnconfirmed as question:
+        confirm_computer(request, question.contest.participants.get(user=request.user.pk))
+        return with_cookie(request, redirect(iri_to_uri(back)))
+    return redirect(iri_to_uri(back))
+
+
 @require_http_methods(["GET", "HEAD", "POST"])
 def start(request: HttpRequest, slug: str, number: int) -> HttpResponse:
     """Ask whether to start the team's window in a part; a POST starts it. If it is too late for that, the contest's page says so."""
@@ -188,6 +204,8 @@ def tasks(board: Board, own: Row | None, solved_in_practice: Collection[str] = (
     """Return the problems with the team's own state."""
     found = []
     for balloon, solvers in board.head:
+        if balloon.is_secret:
+            continue
         cell = own.cells[balloon.id] if own else Cell()
         found.append(Task(balloon, solvers, cell, balloon.id in solved_in_practice))
     return found

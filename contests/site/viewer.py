@@ -17,10 +17,12 @@ from config.shared.pages.refusals import LoginNeeded
 from config.shared.prepared import Parameter, prepared
 from contests.access import Access, Phase, Role, Window, access_to, window_of
 from contests.accounts.login_addresses import note_visit
+from contests.hidden_twins import secret_lanes_of
 from contests.models import Activity, Assignment, Interruption, Participant, countdown_pause_of, options_of
 from contests.models.practice import is_only_practice
 from contests.scoreboard.board import Board, board_of
 from contests.secrecy import OwnSubmissions, Secrecy
+from contests.site.confinement import require_in_room
 from contests.site.parts import PartState, PartView, most_urgent, part_view
 from contests.site.problem_set import ProblemSet, problem_set_of
 from contests.standings.timetable import Timetable
@@ -201,7 +203,7 @@ def own_board(viewer: Viewer, shown: Board) -> Board:
 def viewer_of(request: HttpRequest, slug: str) -> Viewer:
     """Return who asks for this contest. One that they may not know of is answered like an unknown one.
 
-    Raises LoginNeeded without a login, else Http404.
+    Raises LoginNeeded without a login, else Http404. Raises Confined for a team outside its room.
     """
     if is_for_newcomers(request):
         return _newcomer(request, Activity.objects.select_related("options").get(slug=slug))
@@ -215,6 +217,7 @@ def viewer_of(request: HttpRequest, slug: str) -> Viewer:
     (team,) = teams
     team.activity = contest
     note_visit(request, user, contest.slug)
+    require_in_room(request, team, user)
     return _viewer(contest, Role.TEAM, team)
 
 
@@ -238,7 +241,8 @@ def _viewer(contest: Activity, role: Role, team: Participant | None) -> Viewer:
     own = team.id if team else None
     times = contest.timetable(own)
     now = database_now()
-    access = access_to(contest, role, at=now, team=own, timetable=times)
+    secret = secret_lanes_of(contest, own, at=now)
+    access = access_to(contest, role, at=now, team=own, timetable=times, secret_lanes=secret)
     interruptions = interruptions_of(contest.id)
     stopped = contest.interruption_at(now) if interruptions else None
     return Viewer(contest, role, team, access, now, stopped, times).having(interruptions=interruptions)

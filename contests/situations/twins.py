@@ -4,22 +4,19 @@ from typing import NamedTuple
 from uuid import UUID
 
 from config.shared.database import prepared_cursor
+from contests.hidden_twins import CONTENT
 
-# A copy keeps the packages of all versions that its original had, so later edits on either side do not part them.
 # A copy for practice is left out: it shows no more than its original says. So are two contests that no account can both reach.
 # So are other organizers' contests: by listing a login, anybody could otherwise learn which problems they keep secret.
-_TWINS = """
+_TWINS = f"""
 WITH own AS MATERIALIZED (
     SELECT a.lane_id, a.problem_id FROM contests_round r JOIN contests_assignment a ON a.round_id = r.id WHERE r.activity_id = %(contest)s
-), content AS NOT MATERIALIZED (
-    SELECT v.problem_id, f.sha256, o.digest FROM judging_problemversion v
-        JOIN judging_storedfile f ON f.id = v.package_id LEFT JOIN contests_versionorigin o ON o.version_id = v.id
-), own_content AS MATERIALIZED (
+), content AS NOT MATERIALIZED ({CONTENT}), own_content AS MATERIALIZED (
     SELECT own.lane_id, c.sha256, c.digest FROM own JOIN content c USING (problem_id)
 ), alike AS (
     SELECT lane_id, problem_id FROM own
     UNION SELECT mine.lane_id, c.problem_id FROM own_content mine JOIN content c USING (sha256)
-    UNION SELECT mine.lane_id, c.problem_id FROM own_content mine JOIN content c USING (digest) WHERE digest <> ''
+    UNION SELECT mine.lane_id, c.problem_id FROM own_content mine JOIN content c USING (digest)
 ), twins AS MATERIALIZED (
     SELECT alike.lane_id AS own_lane, r.activity_id, a.lane_id FROM alike
         JOIN contests_assignment a ON a.problem_id = alike.problem_id AND a.lane_id <> alike.lane_id

@@ -119,7 +119,7 @@ class PeopleViewSet(ApiViewSet):
         if isinstance(token, ApiToken):
             _require_terms(token, request, slug=kwargs.get("slug"))
         if request.user and "slug" in kwargs:
-            contests().note_visit(request._request, request.user, kwargs["slug"])
+            contests().enter(request._request, request.user, kwargs["slug"])
         if token or self.required_permission:
             self.until_answered.enter_context(signed(actor(request)))
         if self.action in self.creating_actions:

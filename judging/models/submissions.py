@@ -44,7 +44,7 @@ class Lane(models.Model):
     pools = ArrayField(models.CharField(max_length=64))
     config = models.TextField(blank=True, default="")
     config_salt = models.CharField(max_length=32, blank=True, default="", db_default="", editable=False)
-    """Of the ledger's digest of a judge's own settings. Only a trigger writes it (judging/sql/records/record_configuration.sql)."""
+    """Of the ledger's digest of a judge's own settings. Only a trigger writes it (judging/sql/records/salt_configuration.sql)."""
     version = models.ForeignKey(ProblemVersion, on_delete=models.PROTECT, null=True, blank=True, related_name="+")
     priority = models.PositiveSmallIntegerField(choices=PRIORITIES, default=Priority.CONTEST)
     paused_at = models.DateTimeField(null=True, blank=True, editable=False)

@@ -81,6 +81,13 @@ class LoginNeeded(Http404):
     """The reader has to log in first."""
 
 
+class RefusalWithPage(Refusal):
+    """A refusal that needs more than a sentence on a page."""
+
+    def page(self, request: HttpRequest) -> HttpResponse:
+        raise NotImplementedError
+
+
 class RefusalPages:
     """Django middleware for pages. Documents under /api/v1 tell their refusals themselves."""
 
@@ -99,6 +106,8 @@ class RefusalPages:
             return _try_again(request, f"{cause_of(exception)}.", has_failed=state not in BUSY, is_unstored=state == DISK_FULL)
         if isinstance(exception, LoginNeeded) and request.method in {"GET", "HEAD"}:
             return redirect_to_login(request.get_full_path(), "login")
+        if isinstance(exception, RefusalWithPage):
+            return exception.page(request)
         for explain in EXPLANATIONS:
             exception = explain(exception) or exception
         if not isinstance(exception, Refusal):

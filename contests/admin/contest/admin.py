@@ -27,15 +27,17 @@ from contests.admin.contest.new_contest import new_contest
 from contests.admin.contest.plain_forms import TIMES, ActivityForm
 from contests.admin.contest.rounds import PartForm, RoundInline, save_part
 from contests.admin.contest.times import AddMinutesForm, ChangeTimesForm, CountLateForm, EndNowForm, RevealForm, StartNowForm
+from contests.admin.contest.twins import ALLOW, AllowTwinsForm
 from contests.admin.contest.weeks import WeekForm
 from contests.admin.runners.pool_fields import PoolFieldsMixin, RetagContestForm, ability, following
 from contests.admin.runners.reservation import GiveRunnersBackForm, ReserveRunnersForm, has_room
 from contests.admin.shared.consequences import revealed_in_words
 from contests.admin.shared.time_change import COUNT_PERMISSION, SavedChange
 from contests.admin.teams.admitting import ADMIT, AdmitForm
+from contests.admin.teams.computers import MOVE
 from contests.admin.teams.erasing import DeleteContestForm, EraseForm
 from contests.admin.teams.team_sheet import NewPasswordsForm, renew_all
-from contests.models import Activity
+from contests.models import Activity, Computer
 from contests.models.contest_api import postponed
 from contests.models.options import is_class
 from contests.pools import reservation, routing
@@ -120,6 +122,8 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
         "reveal",
         "make_public",
         "admit",
+        "free_computers",
+        "allow_twins",
         "retag",
         "prioritise",
         "reserve",
@@ -382,6 +386,27 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
         form_class=AdmitForm,
     )
     def admit(self, request: HttpRequest, contest: Activity, form: AdmitForm) -> str:
+        return form.save()
+
+    @dialog_action(
+        description="Free all computers",
+        permissions=[MOVE],
+        help_text="Each $team confirms a computer again, such as after a move to another room. The networks still hold.",
+        form_submit_text="Free them",
+        form_class=NoteForm,
+    )
+    def free_computers(self, request: HttpRequest, contest: Activity, form: NoteForm) -> str:
+        Computer.objects.filter(team__activity=contest).delete()
+        return "All computers are free."
+
+    @dialog_action(
+        description="Allow it elsewhere",
+        permissions=[ALLOW],
+        help_text="The $teams of this $contest can then read these problems in the other contest. This cannot be undone.",
+        form_submit_text="Allow it",
+        form_class=AllowTwinsForm,
+    )
+    def allow_twins(self, request: HttpRequest, contest: Activity, form: AllowTwinsForm) -> str:
         return form.save()
 
     @dialog_action(

@@ -12,7 +12,7 @@ from unfold.widgets import (
 
 from contests.accounts.codes import new_code
 from contests.models import Activity, ContestOptions, Feedback
-from contests.models.options import FOLLOWED_OPTIONS, ContestKind
+from contests.models.options import FOLLOWED_OPTIONS, ContestKind, read_networks
 from contests.pools.routing import set_time_factors
 from contests.problems.time_factors import read_factors, written
 from contests.registry import SettingsGroup
@@ -42,6 +42,15 @@ class OptionsForm(forms.Form):
         "$Teams join with a code",
         "The page $Teams shows the code. It also creates an account. Switch this off and on again for a new code.",
     )
+    networks = forms.CharField(
+        label="Only from these networks",
+        required=False,
+        validators=[read_networks],  # type: ignore[list-item]
+        widget=UnfoldAdminTextInputWidget,
+        help_text="Such as 10.1.2.0/24, 10.1.3.7. "
+        "This holds while a $team's time runs, and visitors see no problems. Empty: from anywhere.",
+    )
+    one_computer = switch("One computer for each $team", "A $team confirms it at the start. You allow another on the overview.")
     feedback = forms.ChoiceField(
         label="$Teams learn about a submission",
         choices=Feedback.choices,
@@ -78,7 +87,7 @@ class OptionsForm(forms.Form):
         self.options = options
         self.initial.update({name: getattr(options, name) for name in self.option_names})
         self.initial.update(joining_code=bool(options.joining_code), languages=options.languages or [one.id for one in languages()])
-        self.initial.update(time_factors=written(options.time_factors))
+        self.initial.update(time_factors=written(options.time_factors), networks=", ".join(options.networks))
         for name in self.not_applicable():
             self.fields[name].widget = forms.HiddenInput()
 
@@ -107,6 +116,8 @@ class OptionsForm(forms.Form):
         changed: dict[str, Any] = {name: self.cleaned_data[name] for name in self.option_names.intersection(self.changed_data)}
         if "joining_code" in changed:
             changed["joining_code"] = new_code() if changed["joining_code"] else ""
+        if "networks" in changed:
+            changed["networks"] = read_networks(changed["networks"])
         if set(changed.get("languages", ())) == {language.id for language in languages()}:
             changed["languages"] = []
         return changed

@@ -6,6 +6,7 @@ from typing import Any
 from zoneinfo import available_timezones
 
 from django import forms
+from django.conf import settings
 from django.contrib import messages
 from django.core.exceptions import PermissionDenied
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
@@ -33,6 +34,10 @@ from contests.standings import Scoring
 from judging.transactions import one_transaction
 
 CHANGE = "contests.change_activity"
+HIDDEN_BY_PROXY = (
+    "A proxy hides the addresses of this site's visitors, so the networks let in everybody or nobody. "
+    "The administrator must set ASSIZE_PROXIES."
+)
 PLACES = (
     (Scoring.ICPC, "Problems solved, then time (ICPC)"),
     (Scoring.BEST, "Points: the best submission to each problem"),
@@ -42,7 +47,7 @@ PLACES = (
 )
 ABOVE_THE_GROUPS = ("title", "kind", "time_zone")
 GROUPS = {
-    SettingsGroup.JOINING: ("joining_code", "enrolment_open", "public"),
+    SettingsGroup.JOINING: ("joining_code", "enrolment_open", "public", "networks", "one_computer"),
     SettingsGroup.SEEING: ("scoreboard_hidden", "feedback", "simplified_verdicts", "practice_after_end", "languages", "time_factors"),
     SettingsGroup.COUNTING: ("scoring", "penalty_minutes", "compile_errors_cost", "submissions_per_minute"),
 }
@@ -198,4 +203,7 @@ def _show_or_save(request: HttpRequest, viewer: Viewer, *, may_change: bool) -> 
     if changed:
         note(request, viewer.contest, f"Changed: {labels}. {form.cleaned_data.get('reason', '')}".strip())
     messages.success(request, "Saved.")
+    is_behind_unknown_proxy = "X-Forwarded-For" in request.headers and not settings.PROXIES
+    if is_behind_unknown_proxy and "networks" in changed and form.cleaned_data["networks"]:
+        messages.warning(request, HIDDEN_BY_PROXY)
     return HttpResponseRedirect(request.path)

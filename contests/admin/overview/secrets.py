@@ -1,17 +1,20 @@
 """Tell a contest's director which secrets its teams can learn: of included files, and of its problems elsewhere on the site."""
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 from datetime import datetime
 
 from django.urls import reverse
 
 from config.shared.limit import Limit, reaches
 from contests.access import has_ended, is_exam
+from contests.admin.contest.twins import ALLOW, name_for, secrets_elsewhere
 from contests.changes.effects import Effect, Effects, sentences_of
 from contests.changes.sentences import leaks_in_words
+from contests.hidden_twins import SecretTwin, secret_twins
 from contests.matters import Matter
-from contests.models import Activity
+from contests.models import Activity, AllowedTwin, Assignment
 from contests.problems.hidden_output import unguarded_files
 from contests.site.problem_set import problem_set_of
 from contests.site.wording import worded
@@ -21,6 +24,7 @@ from contests.situations.setup import read_setup
 from contests.situations.twins import read_twins
 from judging.errors import StorageUnavailable
 from judging.files.blobs import storage
+from judging.text import many
 
 
 def included_file_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
@@ -48,30 +52,100 @@ def included_file_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
 
 
 def leak_matters(contest: Activity, now: datetime, limit: Limit | None) -> Iterator[Matter]:
-    """Yield a line for each other place. The clock, a copy of a contest or a program can open one without any question."""
+    """Yield the lines about problems that other contests have too. The clock, a copy or a program can share one without a question."""
     if not read_twins(contest.id):
         return
+    elsewhere = secrets_elsewhere(contest, now)
+    yield from _leaks(contest, now, limit, elsewhere)
+    for other, twins in elsewhere.items():
+        if hidden := [twin for twin in twins if twin.is_hidden]:
+            yield Matter(
+                matter=f"hidden in {other.id}",
+                bold=f"{_letters(twin.secret for twin in hidden)} hidden in {name_for(limit, other)},",
+                rest=f"from {_readers(hidden, contest)}, for as long as it is a secret here.",
+                button="Allow it there",
+                address=_allowing(contest, other),
+                permission=ALLOW,
+                red=False,
+                icon="visibility_off",
+            )
+    yield from _hidden_here(contest, now, limit)
+
+
+def _hidden_here(contest: Activity, now: datetime, limit: Limit | None) -> Iterator[Matter]:
+    by_contest = defaultdict(list)
+    for twin in secret_twins(contest, at=now):
+        if twin.is_hidden:
+            by_contest[twin.secret.round.activity].append(twin)
+    for other, hidden in by_contest.items():
+        matter = Matter(
+            matter=f"secret of {other.id}",
+            bold=f"{_letters(twin.problem for twin in hidden)} hidden from {_readers(hidden, contest)}:",
+            rest=f"it is still a secret in {name_for(limit, other)}. An operator of that contest can allow it here.",
+            button="Open problems",
+            address=reverse("jury_problems", args=[contest.slug]),
+            icon="visibility_off",
+        )
+        if reaches(limit, other):
+            matter = replace(matter, button="Allow it here", address=_allowing(other, contest), permission=ALLOW)
+        yield matter
+
+
+def _leaks(
+    contest: Activity,
+    now: datetime,
+    limit: Limit | None,
+    elsewhere: Mapping[Activity, list[SecretTwin]],
+) -> Iterator[Matter]:
+    """Yield a line for each place that tells a secret, unless it is hidden there or was allowed."""
     setup = read_setup(contest.id)
     if setup is None:
         return
     neighbours = read_neighbours(setup)
+    twins = [(other.id, twin) for other, found in elsewhere.items() for twin in found]
+    shown = {(twin.secret.id, other) for other, twin in twins if not twin.is_hidden}
+    settled = {(twin.secret.id, other) for other, twin in twins} - shown
+    settled.update(AllowedTwin.objects.filter(secret__round__activity=contest).values_list("secret", "activity"))
     by_place: dict[Activity, list[Effect]] = defaultdict(list)
     for lane, leaks in leaks_of(setup, neighbours, now=now).items():
+        told = [leak for leak in leaks if (setup.problems[lane].id, leak.place.contest) not in settled]
         # Outside an exam, a problem that teams can read is often practised elsewhere on purpose.
-        told = leaks if is_exam(contest) else frozenset(leak for leak in leaks if leak.secret is Secret.STATEMENT)
+        if not is_exam(contest):
+            told = [leak for leak in told if leak.secret is Secret.STATEMENT]
         for effect in leaks_in_words(setup, lane, told, neighbours):
             by_place[effect.other_contest or contest].append(effect)
 
     for place, effects in by_place.items():
-        button, address = "Open problems", reverse("jury_problems", args=[contest.slug])
-        if place != contest and reaches(limit, place):
-            button, address = f"Open {place.title}", reverse("jury_settings", args=[place.slug])
-        yield Matter(
+        matter = Matter(
             matter=f"secrets in {place.id}",
             bold=f"A problem of this {'exam' if is_exam(contest) else worded('$contest', contest)} is not secret.",
             rest=" ".join(sentences_of(Effects(contest, effects), limit=limit)),
-            button=button,
-            address=address,
+            button="Open problems",
+            address=reverse("jury_problems", args=[contest.slug]),
             red=False,
             icon="visibility",
         )
+        if place in elsewhere:
+            rest = f"{matter.rest} They could do so before, so nothing is hidden. Use another problem, or allow it."
+            matter = replace(matter, rest=rest, button="Allow it there", address=_allowing(contest, place), permission=ALLOW)
+        elif place != contest and reaches(limit, place):
+            matter = replace(matter, button=f"Open {place.title}", address=reverse("jury_settings", args=[place.slug]))
+        yield matter
+
+
+def _allowing(contest: Activity, place: Activity) -> str:
+    return reverse("admin:contests_activity_allow_twins", args=[contest.id], query={"in": str(place.id)})
+
+
+def _letters(problems: Iterable[Assignment]) -> str:
+    """Return the beginning of a sentence about these problems, with its verb."""
+    letters = sorted({problem.slug for problem in problems})
+    return f"Problems {', '.join(letters)} are" if len(letters) > 1 else f"Problem {letters[0]} is"
+
+
+def _readers(twins: Iterable[SecretTwin], contest: Activity) -> str:
+    teams = {twin.team for twin in twins}
+    readers = ["visitors"] if None in teams else []
+    if count := len(teams - {None}):
+        readers.insert(0, many(count, worded("$team", contest)))
+    return " and ".join(readers)

@@ -6,6 +6,7 @@ from typing import Any
 from django import forms
 from django.contrib import admin, messages
 from django.core.files.uploadedfile import UploadedFile
+from django.db import transaction
 from django.db.models import Func, Max, QuerySet
 from django.http import HttpRequest
 from django.utils.html import escape, format_html
@@ -277,7 +278,8 @@ class ProblemAdmin(OwnHistoryMixin):
         is_available=lambda row: row.problem_type == IMAGE_TYPE,
     )
     def image_key(self, request: HttpRequest, problem: Problem, form: NoteForm) -> Secret:
-        problem = kept_within(problem.id, self.limit(request))
+        with transaction.atomic():
+            problem = kept_within(problem.id, self.limit(request))
         words = f"Push the image to {request.get_host()}/{problem.id} with this key. It is good for 24 hours."
         return Secret(words, tokens.mint_push(actor(request), problem=problem.id))
 

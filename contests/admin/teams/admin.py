@@ -21,6 +21,7 @@ from config.shared.signing import actor
 from contests.accounts import team_passwords
 from contests.admin.shared.with_jury_page import JuryPageMixin
 from contests.admin.teams.changing_team import PROFILE_FIELDS, ChangeTeamForm, refuse_control_characters
+from contests.admin.teams.computers import MOVE, AllowComputerForm, allowable
 from contests.admin.teams.erasing import ERASED, EraseTeamForm
 from contests.admin.teams.extra_time import ExtraTimeForm, save_extra_time
 from contests.admin.teams.team_sheet import NewCodeForm, NewPasswordsForm, can_have_code, renew_code, sheet
@@ -78,7 +79,7 @@ class ParticipantAdmin(JuryPageMixin, BaseAdmin):
     ]
     ordering = [F("number").asc(nulls_last=True), "name"]
     when_empty = "Teams are added from a table on the contest's page Teams."
-    actions_detail = ["adjust", "extra_time", "new_password", "new_code", "disqualify", "reinstate", "remove", "erase"]
+    actions_detail = ["adjust", "extra_time", "allow_computer", "new_password", "new_code", "disqualify", "reinstate", "remove", "erase"]
 
     def get_jury_url(self, obj: Participant) -> str:
         return reverse("jury_team", args=[obj.activity.slug, obj.id])
@@ -130,6 +131,17 @@ class ParticipantAdmin(JuryPageMixin, BaseAdmin):
     )
     def extra_time(self, request: HttpRequest, team: Participant, form: ExtraTimeForm) -> str:
         return save_extra_time(team, form)
+
+    @dialog_action(
+        description="Allow this computer",
+        permissions=[MOVE],
+        help_text="The $team goes on at this computer, and is refused at its earlier one.",
+        form_submit_text="Allow it",
+        form_class=AllowComputerForm,
+        is_available=lambda row: bool(allowable(row)),
+    )
+    def allow_computer(self, request: HttpRequest, team: Participant, form: AllowComputerForm) -> str:
+        return form.save()
 
     @dialog_action(
         description="New password",

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable
 from functools import cached_property
+from itertools import chain
 from typing import Any
 
 from django import forms
@@ -24,7 +25,7 @@ from contests.admin.menu import current_contest
 from contests.admin.shared.with_jury_page import JuryPageMixin
 from contests.clarifications import questions as clarifications
 from contests.clarifications.site import topics_in
-from contests.models import Activity, Clarification, WindowLength
+from contests.models import Activity, Clarification, Participant, WindowLength
 from contests.models.letters import letters_of, present_letters
 from contests.scoreboard.board import assignments_of
 from contests.site.wording import worded
@@ -33,6 +34,10 @@ from judging.admin.sent_once import OneTransactionMixin
 from judging.text import many, trimmed
 
 READY = [("", "None"), *((text, text) for text in clarifications.READY)]
+EARLY_FOR_GROUP = (
+    "A group reads this at once, and some of its teams have not started their windows. "
+    "If it gives nothing away, tick “Also show it to teams that have not started their windows”."
+)
 
 
 class TypedText(forms.CharField):
@@ -133,9 +138,10 @@ class MessageForm(ActionForm):
 
 
 class AnnouncementForm(OneTransactionMixin):
-    """The text of an announcement to every team."""
+    """The text of an announcement to every team, or to one group."""
 
     contest = forms.ModelChoiceField(Activity.objects.none(), label="$Contest", widget=UnfoldAdminSelectWidget)
+    group = forms.ChoiceField(label="To", required=False, widget=UnfoldAdminSelectWidget)
     text = TypedText(label="Announcement")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -151,6 +157,26 @@ class AnnouncementForm(OneTransactionMixin):
         self.waiting = {contest: count for contest, count in counts.items() if count}
         if self.waiting:
             self.fields["before_start"] = _before_start_field()
+        self._offer_groups([self.own_contest] if self.own_contest and not self.is_bound else contests)
+
+    def _offer_groups(self, contests: Iterable[Activity]) -> None:
+        of_teams = Participant.objects.filter(activity__in=contests).order_by().values_list("groups", flat=True)
+        groups = sorted(set(chain.from_iterable(of_teams.distinct())))
+        field: Any = self.fields["group"]
+        field.choices = [("", worded("All $teams", self.own_contest)), *((group, group) for group in groups)]
+        if not groups:
+            field.widget = forms.HiddenInput()
+
+    def clean(self) -> dict[str, Any]:
+        cleaned_data = super().clean() or {}
+        contest, group = cleaned_data.get("contest"), cleaned_data.get("group")
+        if not (contest and group):
+            return cleaned_data
+        if not clarifications.teams_in(contest, group).exists():
+            self.add_error("group", f"{contest.title} has no such group.")
+        elif clarifications.teams_yet_to_start(contest, group=group) and not cleaned_data.get("before_start"):
+            self.add_error("group", EARLY_FOR_GROUP)
+        return cleaned_data
 
     @cached_property
     def own_contest(self) -> Activity | None:
@@ -160,7 +186,8 @@ class AnnouncementForm(OneTransactionMixin):
     def get_summary(self) -> Iterable[object]:
         """Yield who reads it when."""
         if not self.waiting:
-            yield worded("Every $team of the $contest sees this at once.", self.own_contest)
+            readers = "Every $team of the $contest" if self["group"].is_hidden else "Every $team that you choose"
+            yield worded(f"{readers} sees this at once.", self.own_contest)
             return
         yield worded("$Teams see this at once, except those that have yet to start a personal window.", self.own_contest)
         for contest, count in self.waiting.items():
@@ -222,6 +249,10 @@ class ClarificationAdmin(JuryPageMixin, ReadOnlyAdmin):
         icon="campaign",
     )
     def announce(self, request: HttpRequest, obj: None, form: AnnouncementForm) -> str:
+        if group := form.cleaned_data["group"]:
+            teams = clarifications.teams_in(form.cleaned_data["contest"], group)
+            sent = clarifications.message(teams, form.cleaned_data["text"], by=actor(request))
+            return f"Announced to {many(len(sent), worded('$team', form.cleaned_data['contest']))} of {group}."
         before_start = form.cleaned_data.get("before_start", False)
         clarifications.announce(form.cleaned_data["contest"], form.cleaned_data["text"], by=actor(request), before_start=before_start)
         waiting = 0 if before_start else clarifications.teams_yet_to_start(form.cleaned_data["contest"])

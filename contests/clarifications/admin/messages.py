@@ -25,5 +25,5 @@ class MessageExtension(AdminExtension):
     )
     def message(self, request: HttpRequest, team: Participant, form: MessageForm) -> str:
         """Tell one team something."""
-        clarifications.message(team, form.cleaned_data["text"], by=actor(request))
+        clarifications.message([team], form.cleaned_data["text"], by=actor(request))
         return f"{team.called} sees your message."

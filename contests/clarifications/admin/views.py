@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from django import forms
-from django.db.models import Q
+from django.db.models import Count, Q, Window
 from django.http import HttpRequest, HttpResponse, QueryDict
 
 from config.shared.pages.not_done import with_form_status
@@ -47,7 +47,11 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     viewer = replace(viewer, timetable=viewer.contest.timetable())
     form = ClarificationFilter(request.GET, viewer.contest)
     found = Clarification.objects.filter(form.condition(), activity=viewer.contest).select_related("team", "about")
-    told = list(found.exclude(answered_at=None).order_by("-answered_at")[: None if "all" in request.GET else MOST_ANSWERED])
+    # An announcement to a group is a message to each of its teams, and is listed once.
+    alike = ("answered_at", "question", "answer")
+    answered = found.exclude(answered_at=None).annotate(readers=Window(Count("id"), partition_by=alike))
+    once = answered.order_by("-answered_at", "question", "answer").distinct(*alike)
+    told = list(once[: None if "all" in request.GET else MOST_ANSWERED])
     names, taken = actors(one.answered_by for one in told), takers(viewer.contest, now=viewer.now)
     facts = {
         "form": form,

@@ -14,7 +14,8 @@ TYPE = "clarifications"
 def clarification_items(view: View) -> Iterator[Item]:
     rows = Clarification.objects.filter(activity=view.contest).order_by("id")
     shared = rows.filter(to_all=True) if view.audience.is_jury else rows.filter(for_all(view.timetable, ANY_TEAM))
-    readable = set(shared.values_list("id", flat=True))
+    # An announcement can give a problem away.
+    readable = set() if view.access.is_outside else set(shared.values_list("id", flat=True))
     for row in rows:
         is_known = row.team_id in view.setup.team_ids
         if is_known:

@@ -1,4 +1,4 @@
-"""POST of a clarification: a team asks; the jury answers, announces, or writes to one team."""
+"""POST of a clarification: a team asks; the jury answers, announces, or writes to one team or group."""
 
 from uuid import UUID
 
@@ -29,8 +29,9 @@ def post_clarification(view: View, reader: Reader, new: NewClarification) -> Doc
     """Return the new object. Raises a Refusal."""
     if new.from_team_id not in (None, reader.team and view.setup.team_ids[reader.team]):
         raise NotAllowed("from_team_id: This login is not that team's.")
-    if new.to_group_ids or (new.to_team_ids is not None and (reader.team or len(new.to_team_ids) != 1)):
-        raise MalformedRequest("A team writes to the jury, and the jury to one team or, without to_team_ids, to all.")
+    receivers = [*(new.to_team_ids or ()), *(new.to_group_ids or ())]
+    if (receivers or new.to_team_ids is not None) and (reader.team or len(receivers) != 1):
+        raise MalformedRequest("A team writes to the jury, and the jury to one team, to one group, or without either to all.")
     earlier = _earlier(view, reader, new.reply_to_id)
     code = new.problem_id or earlier.get("problem_id")
     about = view.problem(code).task if code else None
@@ -50,13 +51,19 @@ def _earlier(view: View, reader: Reader, code: str | None) -> Document:
 
 def _from_jury(view: View, new: NewClarification, earlier: Document, *, about: Assignment | None, by: str) -> UUID:
     if asker := earlier.get("from_team_id"):
-        if new.to_team_ids not in (None, [asker]):
+        if new.to_group_ids or new.to_team_ids not in (None, [asker]):
             raise MalformedRequest("to_team_ids: An answer goes to the team that asked, or to all.")
         clarifications.answer(UUID(earlier["id"]), new.text, by=by, to_all=new.to_team_ids is None)
         return UUID(earlier["id"])
+    if new.to_group_ids:
+        groups = {name for name, code in view.setup.group_ids.items() if code in new.to_group_ids}
+        teams = [team for team in view.setup.teams if groups.intersection(team.groups)]
+        if not teams:
+            raise MalformedRequest("to_group_ids: No team is in such a group.")
+        return clarifications.message(teams, new.text, by=by, about=about)[0].id
     if new.to_team_ids is None:
         return clarifications.announce(view.contest, new.text, by=by, about=about).id
     team = next((team for team in view.setup.teams if view.setup.team_ids[team.id] in new.to_team_ids), None)
     if team is None:
         raise MalformedRequest("to_team_ids: There is no such team.")
-    return clarifications.message(team, new.text, by=by, about=about).id
+    return clarifications.message([team], new.text, by=by, about=about)[0].id

@@ -18,6 +18,7 @@ from contests.models import ContestSubmission
 from contests.models.runs import Run
 from contests.runs.site.form import RunForm, input_too_large, program_too_large
 from contests.runs.site.result import result_of
+from contests.site.confinement import enter
 from contests.site.submit import SubmitForm
 from contests.site.viewer import Viewer, viewer_of
 from judging.errors import Refusal
@@ -70,6 +71,8 @@ def result(request: HttpRequest, slug: str, run: UUID) -> HttpResponse:
     """Show a run to the team that started it. For everybody else it does not exist."""
     if not request.user.is_authenticated:
         raise LoginNeeded
+    # A run is polled, so the reader is made only for its result.
+    enter(request, request.user, slug)
     jobs = own_jobs(run, request.user.pk, slug)
     if not jobs:
         raise Http404

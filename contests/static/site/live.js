@@ -222,6 +222,8 @@
       return false;
     }
     fetchBackOff.reset();
+    // The page then says why this computer is refused.
+    if (answer.headers.has("X-Confined")) location.reload();
     if (answer.status === 304) {
       showLoginEnded(false);
       heard();

@@ -335,7 +335,7 @@ document.addEventListener("DOMContentLoaded", () => {
     else if (answer.status === 422) showRefusal(formIn(text));
     else if (answer.headers.has("X-Not-Stored")) tell("storage");
     else if (TRY_AGAIN.includes(answer.status)) tell(polls.isBusy(answer) ? "time" : "answer");
-    else if (answer.status !== 403) form.submit();
+    else if (answer.status !== 403 || answer.headers.has("X-Confined")) form.submit();
     else if (mayRenew && (await renewToken())) send({ mayRenew: false });
     else tell("login");
   }

@@ -117,7 +117,7 @@ def test_looking_costs_the_same_however_much_there_is(contest, student, django_a
         assign(round_, contest.assignment.problem, slug="C")
     student.get(contest.url)  # The first visit notes the address.
 
-    with django_assert_max_num_queries(12):
+    with django_assert_max_num_queries(14):
         assert len(student.get(contest.url).json()["rounds"]) == 6
 
 

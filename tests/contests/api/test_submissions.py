@@ -533,7 +533,7 @@ def test_a_list_costs_the_same_however_long(contest, student, admin, django_asse
         queue.rejudge(receipt["id"], by="user:1", reason="")
 
     # An operator's list asks the ranking too, which a test's transaction reads whole. Three queries find outdated verdicts.
-    for client, most in ((student, 11), (admin, 26)):
+    for client, most in ((student, 12), (admin, 27)):
         with django_assert_max_num_queries(most):
             assert len(client.get(f"{contest.url}/submissions").json()["submissions"]) == 6
 

@@ -68,7 +68,7 @@ def test_a_team_reads_nothing_that_is_for_another_team_or_contest(cup):
     questions.ask(cup.otters, "Open", about=None)
     asked = questions.ask(cup.otters, "Private?", about=None)
     questions.answer(asked.id, "Private", by=JURY, to_all=False)
-    questions.message(cup.otters, "Message", by=JURY)
+    questions.message([cup.otters], "Message", by=JURY)
     questions.announce(ActivityFactory(), "Elsewhere", by=JURY)
 
     with pytest.raises(AlreadyAnswered):

@@ -34,7 +34,7 @@ def test_a_token_in_both_since_id_and_since_token_continues_the_feed(cup):
 def test_times_are_minutes_and_a_private_message_names_its_team(cup, older):
     cup.judged(cup.otters, "Wrong answer")
     cup.judged(cup.otters, "Accepted")
-    clarifications.message(cup.ravens, "Quiet, please.", by="user:1")
+    clarifications.message([cup.ravens], "Quiet, please.", by="user:1")
     older.follow()
     documents = older.everything()
     winner, loser = older.get("scoreboard")["rows"]

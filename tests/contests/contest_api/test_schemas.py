@@ -52,7 +52,7 @@ def phases(cup, clock):
     judged_with(cup, DETAILS, props='{"timeMs":57}')
     cup.judged(cup.otters, "Accepted", score=100)
     clarifications.answer(clarifications.ask(cup.ravens, "Why?", about=None).id, "Yes.", by="user:1", to_all=True)
-    clarifications.message(cup.ravens, "Quiet, please.", by="user:1")
+    clarifications.message([cup.ravens], "Quiet, please.", by="user:1")
     yield "running"
     clock.forward(hours=3.5)
     cup.judged(cup.ravens, "A word of its own", score=12.5)

@@ -52,7 +52,7 @@ LOCAL_TABLES = {
     *("Activity", "Reservation", "ApiKey", "EventFeed", "Shadow", "CountdownPause", "Interruption", "PersonalTime", "OwnJudge"),
     *("ContestSubmission", "Clarification", "TakenMatter", "DeliveredBalloon", "Publication", "ManualVerdict", "PointsCorrection"),
     *("SimilarityReport", "Drop", "DropCandidate", "ProblemDraft", "RunLane", "ManualGrade", "ReadSolution", "PracticeCopy"),
-    *("PracticeProblem", "Colleague", "Invitation", "Webhook", "EarlierWorth", "JoinRequest"),
+    *("PracticeProblem", "Colleague", "Invitation", "Webhook", "EarlierWorth", "JoinRequest", "AllowedTwin"),
 }
 
 

@@ -113,7 +113,7 @@ def test_open_pages_stay_equal_to_fresh_ones_through_a_contest(cup, pages, monke
     Participant.objects.filter(id=foxes.id).update(penalty_minutes=30, penalty_reason="Noise")
     clarifications.announce(cup.activity, "Sums fit into 64 bits.", by="user:1", about=Assignment.objects.get())
     clarifications.answer(clarifications.ask(cup.ravens, "Zero?", about=None).id, "Yes.", by="user:1", to_all=True)
-    clarifications.message(cup.otters, "Only for the Otters.", by="user:1")
+    clarifications.message([cup.otters], "Only for the Otters.", by="user:1")
     pages.assert_fresh()
 
     cup.at("frozen")

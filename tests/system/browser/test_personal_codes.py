@@ -153,3 +153,18 @@ def test_a_class_logs_in_through_its_provider(window, live_server, provider, sho
     for page, slug, pupils in ((teacher, "algebra", {ADA, BEN, CAT}), (other_teacher, "biology", {ADA})):
         grades = page.request.get(f"/admin/contest/{slug}/grades.csv").body().decode("utf-8-sig")
         assert {tuple(row[name] for name in HEADINGS) for row in csv.DictReader(io.StringIO(grades))} == pupils
+
+
+def test_the_next_pupil_at_a_computer_gets_her_own_account(window, provider, shoot):
+    page, asked = window(), []
+    page.on("request", lambda request: asked.append(request.url) if request.method == "GET" else None)
+
+    for name in ("ada", "ben"):
+        provider.put(f"/users/{name}", json={"preferred_username": name}).raise_for_status()
+        log_in(page, name, start="/login")
+        assert page.locator(".who").first.text_content() == name
+        shoot(page, f"codes-shared-{name}")
+        page.locator("form.account button").last.dispatch_event("click")
+        page.get_by_role("link", name="Log in").first.wait_for()
+
+    assert ["prompt=login" in address for address in asked if "/oauth2/authorize" in address] == [False, True]

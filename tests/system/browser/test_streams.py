@@ -89,7 +89,7 @@ def test_pages_are_told_and_after_a_restart_end_equal_to_fresh_ones(cup, server,
     cup.judged(cup.otters, "Accepted")
     cup.judged(cup.ravens, "Wrong answer")
     factories.ParticipantFactory(activity=cup.activity, user__username="foxes", name="Foxes")
-    clarifications.message(cup.ravens, "Your keyboard is on its way.", by="user:1")
+    clarifications.message([cup.ravens], "Your keyboard is on its way.", by="user:1")
     restarted_at = database_now()
     server.start()
     own.get_by_text("2 of 3 solved it").wait_for(state="attached")

@@ -112,7 +112,7 @@ def test_every_panel_has_a_place_and_every_place_a_panel():
 def test_pages_streams_and_apis_leave_exams_to_the_core():
     """They get a team's submissions from contests/secrecy.py, and boards from contests/scoreboard/."""
     deciding = re.compile(r"shows_results|withheld_parts|access\.withheld|Feedback\.EXAM")
-    of_the_core = ("access", "secrecy", "scoreboard", "schedule", "situations")
+    of_the_core = ("access", "hidden_twins", "secrecy", "scoreboard", "schedule", "situations")
     above = [path for path in SOURCES if part_of(module_of(path), "contests") not in (None, *of_the_core)]
     for_teams = [path for path in above if "admin" not in module_of(path).split(".")]
 

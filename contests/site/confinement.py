@@ -1,0 +1,203 @@
+"""Keep a team's requests to its contest's networks, and to one computer, while its work counts.
+
+Pages, downloads, streams and both APIs all call `require_in_room`. Shared pages are not used in such a contest.
+"""
+
+import hashlib
+import secrets
+from contextlib import suppress
+from datetime import datetime, timedelta
+from http import HTTPStatus
+from typing import Any
+
+from django.conf import settings
+from django.db import IntegrityError
+from django.db.models import Q, QuerySet
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import render
+from django.utils.translation import gettext as _
+
+from config.shared.database import Clock, database_now
+from config.shared.limit import may, reaches
+from config.shared.pages.refusals import RefusalWithPage, typed_in
+from config.shared.prepared import Parameter, prepared
+from contests.accounts.login_addresses import note_visit
+from contests.models import Activity, Computer, Participant, options_of
+from contests.models.options import confined_contests, is_in_networks
+from contests.standings.timetable import Phase, Timetable
+from contests.submissions.submit import arrival
+from contests.visibility import HELPER, JURY, limit_of
+from judging.errors import StorageBusy, StorageUnavailable
+from judging.transactions import one_transaction, side_write
+
+COOKIE = "assize_computer"
+COOKIE_LASTS = timedelta(days=400)
+"""Browsers keep no cookie longer."""
+STARTING = frozenset({"start_window", "activity-start", "use_computer"})
+"""These routes lead to the start of a personal window, which must not begin to run outside the room."""
+MOST_REFUSED = 5
+"""So many refused computers are kept for each team."""
+RELOAD_SECONDS = 10
+
+
+class Confined(RefusalWithPage, code="contest.confined", status=HTTPStatus.FORBIDDEN):
+    """This contest is confined to a room."""
+
+    asks = False
+    """True if the team itself can confirm this computer."""
+
+    def __init__(self, detail: str, *, contest: Activity) -> None:
+        super().__init__(detail)
+        self.contest = contest
+
+    def page(self, request: HttpRequest) -> HttpResponse:
+        is_get = request.method == "GET"
+        context = {"refusal": self, "text": typed_in(request), "back": request.get_full_path() if is_get else ""}
+        if options_of(self.contest).one_computer:
+            context["computer"] = _computer_of(request)
+        response = render(request, "site/confined.html", context, status=self.status)
+        response["X-Confined"] = "1"  # for live.js and submit.js
+        if is_get and not self.asks:
+            # The team gets in by itself, once the jury allows it.
+            response["Refresh"] = str(RELOAD_SECONDS)
+        return with_cookie(request, response)
+
+
+class OutsideNetworks(Confined, code="contest.outsideNetworks"):
+    """The request does not come from one of the contest's networks."""
+
+
+class OtherComputer(Confined, code="contest.otherComputer"):
+    """The team works at another computer."""
+
+
+class ComputerUnconfirmed(Confined, code="contest.computerUnconfirmed"):
+    """The team has not chosen its computer yet."""
+
+    asks = True
+
+
+def enter(request: HttpRequest, account: Any, slug: str) -> None:
+    """Note an account's call of a contest, and keep a team to its room. For callers without `viewer_of`. Raises Confined."""
+    note_visit(request, account, slug)
+    for team in _confined_teams(slug, account.pk):
+        require_in_room(request, team, account)
+
+
+@prepared
+def _confined_teams(slug: Parameter, account: Parameter) -> QuerySet[Participant]:
+    teams = Participant.objects.filter(confined_contests("activity__"), activity__slug=slug, user=account)
+    return teams.select_related("activity__options").order_by()
+
+
+def require_in_room(request: HttpRequest, team: Participant, account: Any) -> None:
+    """Raise Confined unless a team's account may send this request from where it does."""
+    contest = team.activity
+    if not contest.is_confined or not _holds(request, team, account):
+        return
+    options, computer = options_of(contest), _computer_of(request)
+    if not is_in_networks(computer.address, options.networks):
+        _note_refusal(team, computer)
+        text = _("You can work on this only from the room's network. Your address %(address)s is outside it.")
+        raise OutsideNetworks(text % {"address": computer.address}, contest=contest)
+    if not options.one_computer:
+        return
+    bound = team.computers.filter(is_bound=True).first()
+    if bound is None:
+        text = _("You can use only one computer. Confirm it in its browser. After that, only the organisers can move you to another.")
+        raise ComputerUnconfirmed(text, contest=contest)
+    if bound.digest and bound.digest == computer.digest:
+        return
+    if bound.address != computer.address or _is_shared(bound):
+        _note_refusal(team, computer)
+        text = _("You have confirmed another computer or browser. Go back to it, or ask the organisers to allow this one.")
+        raise OtherComputer(text, contest=contest)
+
+
+def _holds(request: HttpRequest, team: Participant, account: Any) -> bool:
+    """Return True while the team's work counts, unless its account runs the contest."""
+    contest = team.activity
+    if any(may(account, right) for right in (JURY, *HELPER)) and reaches(limit_of(account), contest):
+        return False
+    times, now = contest.timetable(team.id), database_now()
+    is_starting = request.resolver_match and request.resolver_match.url_name in STARTING
+    if is_starting and any(times.may_start(part, str(team.id), at=now) for part in times.parts):
+        return True
+    # A submission counts from the moment its upload began.
+    return any(is_working(times, str(team.id), at=at) for at in (now, arrival(request.META)))
+
+
+def is_working(times: Timetable, team: str, *, at: datetime) -> bool:
+    return any(times.phase(part, team, at=at) is Phase.OPEN for part in times.parts)
+
+
+def _is_shared(bound: Computer) -> bool:
+    """Return True if another team works at this address, or was seen there and has no computer yet."""
+    contest = bound.team.activity
+    computers = Computer.objects.filter(team__activity=contest, is_bound=True)
+    is_bound_here = Q(id__in=computers.filter(address=bound.address).values("team"))
+    was_seen_here = Q(logins__address=bound.address) & ~Q(id__in=computers.values("team"))
+    others = contest.participants.filter(is_bound_here | was_seen_here).exclude(id=bound.team_id)
+    teams = set(others.values_list("id", flat=True))
+    if not teams:
+        return False
+    # A team of an earlier sitting has left the computer.
+    times, now = contest.timetable(teams=teams), database_now()
+    return any(is_working(times, str(team), at=now) for team in teams)
+
+
+def _computer_of(request: HttpRequest) -> Computer:
+    """Return the unsaved computer that sent a request. A browser without the cookie gets one with the answer."""
+    if not request.path.startswith("/api/") and not request.COOKIES.get(COOKIE):
+        request.COOKIES[COOKIE] = secrets.token_urlsafe()
+    cookie = request.COOKIES.get(COOKIE)
+    digest = hashlib.sha256(cookie.encode(errors="replace")).hexdigest() if cookie else ""
+    return Computer(address=request.META.get("REMOTE_ADDR") or "0.0.0.0", digest=digest)
+
+
+def with_cookie(request: HttpRequest, response: HttpResponse) -> HttpResponse:
+    """Let the browser keep the cookie that this request was judged by. A logout leaves it."""
+    response.set_cookie(
+        COOKIE,
+        request.COOKIES[COOKIE],
+        max_age=COOKIE_LASTS,
+        secure=settings.SESSION_COOKIE_SECURE,
+        httponly=True,
+        samesite="Lax",
+    )
+    return response
+
+
+def _note_refusal(team: Participant, computer: Computer) -> None:
+    """Keep it for the overview. If that fails, the team still reads why it is refused."""
+    with suppress(IntegrityError, StorageBusy, StorageUnavailable), side_write():
+        refused = team.computers.filter(is_bound=False)
+        named = {"address": computer.address, "digest": computer.digest}
+        if not refused.filter(**named).update(at=Clock()):
+            team.computers.create(**named, at=Clock())
+            refused.filter(id__in=refused.values("id")[MOST_REFUSED:]).delete()
+
+
+def confirm_computer(request: HttpRequest, team: Participant) -> None:
+    """Bind the computer that sent this request, unless another was quicker."""
+    computer = _computer_of(request)
+    with one_transaction():
+        _lock(team)
+        if not team.computers.filter(is_bound=True).exists():
+            _bind(team, computer)
+
+
+def allow_computer(team: Participant, computer: Computer) -> None:
+    """Bind a refused computer in place of the team's earlier one."""
+    with one_transaction():
+        _lock(team)
+        _bind(team, computer)
+
+
+def _lock(team: Participant) -> None:
+    list(Participant.objects.select_for_update(no_key=True).filter(id=team.id).values("id"))
+
+
+def _bind(team: Participant, computer: Computer) -> None:
+    team.computers.all().delete()
+    team.computers.create(address=computer.address, digest=computer.digest, is_bound=True, at=Clock())

@@ -1,0 +1,14 @@
+-- A lane gets its salt with the first new settings, and keeps it: equal settings then have equal digests, and outdate no verdict.
+CREATE OR REPLACE FUNCTION judge_salt_configuration() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+BEGIN
+    NEW.config_salt := coalesce(OLD.config_salt, '');
+    IF NEW.config_salt = '' AND judge_own_settings(NEW.config) <> judge_own_settings(OLD.config) THEN
+        NEW.config_salt := replace(gen_random_uuid()::text, '-', '');
+    END IF;
+    RETURN NEW;
+END
+$$;
+DO $$ BEGIN IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('judging_lane') AND attname = 'config_salt') THEN
+    CREATE OR REPLACE TRIGGER configurations_are_salted BEFORE INSERT OR UPDATE OF config, config_salt ON judging_lane
+        FOR EACH ROW EXECUTE FUNCTION judge_salt_configuration();
+END IF; END $$;

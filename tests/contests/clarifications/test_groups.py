@@ -1,0 +1,55 @@
+"""An announcement goes to one group."""
+
+import pytest
+
+from contests.access import Role
+from contests.clarifications import questions
+from contests.models import Participant
+from tests import factories
+from tests.support.contest_api import Tool
+from tests.support.open_forms import OpenForm
+from tests.support.reading import words
+
+ANNOUNCE = "/admin/contests/clarification/announce/"
+TEXT = "Leave by the back door."
+
+
+@pytest.fixture
+def rooms(cup):
+    cup.at("running")
+    Participant.objects.filter(id=cup.ravens.id).update(groups=["Lab 1"])
+    factories.ParticipantFactory(activity=cup.activity, name="Voles", groups=["Juniors", "Lab 1"])
+    return cup
+
+
+def readers() -> list[str]:
+    return [team.name for team in Participant.objects.all() if questions.seen_by(team).filter(answer=TEXT)]
+
+
+def test_only_the_group_reads_it_and_the_jury_sees_it_once(rooms):
+    jury = rooms.browser(Role.JURY)
+
+    assert OpenForm(jury, ANNOUNCE).send(contest=rooms.activity.id, group="Lab 1", text=TEXT)
+
+    assert readers() == ["Ravens", "Voles"]
+    listed = words(jury.get("/admin/contest/cup/clarifications/"))
+    assert (listed.count(TEXT), "to 2 teams" in listed) == (1, True)
+
+
+def test_teams_that_have_not_started_get_it_only_on_purpose(rooms):
+    rooms.use_windows(60, started=(rooms.ravens,))
+    form = OpenForm(rooms.browser(Role.JURY), ANNOUNCE)
+
+    assert not form.send(contest=rooms.activity.id, group="Lab 1", text=TEXT)
+    assert readers() == []
+    assert form.send(before_start=True)
+
+
+def test_a_tool_writes_to_a_group(rooms):
+    tool = Tool.with_key(rooms.activity, "judge")
+    [group] = [one["id"] for one in tool.get("groups") if one["name"] == "Lab 1"]
+
+    assert tool.post("clarifications", text=TEXT, to_group_ids=["nowhere"]).status_code == 400
+    assert tool.post("clarifications", text=TEXT, to_group_ids=[group]).status_code == 201
+
+    assert readers() == ["Ravens", "Voles"]

@@ -1,0 +1,218 @@
+"""A contest is confined to networks, and each team to one computer."""
+
+import base64
+
+import pytest
+from django.test import Client
+
+from config.shared.database import database_now
+from contests.access import Role
+from contests.accounts.login_addresses import delete_old_logins
+from contests.clarifications import questions as clarifications
+from contests.contest_api.readers import reader_of, still_allowed
+from contests.models import Activity, Computer, ContestOptions, PersonalTime
+from contests.serving.stream_readers import _readers
+from contests.site.confinement import COOKIE
+from tests import factories
+from tests.support.doors import first_events, site_addresses, unpacked
+from tests.support.open_forms import OpenForm
+from tests.support.reading import words
+from tests.support.shared_pages import shared
+from tests.support.site import HOUR
+from tests.support.tokens import program_of
+
+pytestmark = pytest.mark.django_db(transaction=True)
+SEAT, NEXT_SEAT, HOME = "10.1.2.3", "10.1.2.4", "192.0.2.9"
+PAGE, API, SETTINGS = "/contests/cup/problems/A", "/api/v1/activities/cup", "/admin/contest/cup/settings/"
+TITLE = "Zebra crossing"
+
+
+@pytest.fixture
+def exam(cup):
+    cup.at("running")
+    ContestOptions.objects.create(activity=cup.activity, networks=["10.1.2.0/24"], one_computer=True, runs=True)
+    return cup
+
+
+def at(address, client):
+    client.defaults["REMOTE_ADDR"] = address
+    return client
+
+
+def browser(team, address):
+    return at(address, factories.logged_in(team.user))
+
+
+def seated(team, address=SEAT):
+    client = browser(team, address)
+    assert "Use this computer" in words(client.get(PAGE))
+    assert client.post("/contests/cup/computer", {"next": PAGE}).url == PAGE
+    return client
+
+
+@pytest.mark.parametrize("with_token", [False, True])
+@pytest.mark.parametrize(("address", "reason"), [(HOME, "room's network"), (NEXT_SEAT, "another computer")])
+def test_every_address_of_the_contest_refuses_a_team_outside_its_room(exam, address, reason, with_token):
+    sent = exam.judged(exam.ravens, "Accepted")
+    assert TITLE in words(seated(exam.ravens).get(PAGE))
+    client = at(address, program_of(exam.ravens.user)) if with_token else browser(exam.ravens, address)
+    doors = [door for door in site_addresses(sent) if "/cup" in door]
+    # A token opens no page, and a session not the Contest API: such a request is a visitor's.
+    own = [door for door in doors if door.startswith("/api/" if with_token else ("/contests/", "/api/v1/"))]
+    assert len(own) > 30
+
+    passed = {}
+    for door in own:
+        answers = [getattr(client, method)(door) for method in ("get", "post")]
+        for answer in answers:
+            text = unpacked(answer.getvalue()).replace("&#x27;", "'")
+            is_refused = answer.status_code == 403 and (reason in text or door.startswith("/api/"))
+            if not (is_refused or answer.status_code == 405 or answer.get("Location") == "/contests/cup"):
+                passed[door] = answer.status_code
+
+    assert not passed, str(passed)
+    assert reason in client.get(API).json()["detail"]
+    assert exam.activity.submissions.count() == 1
+    for door in set(doors) - set(own):
+        assert TITLE not in unpacked(client.get(door).getvalue()), door
+
+
+def test_a_password_in_the_contest_api_is_refused_too_and_an_open_feed_ends_at_the_start(exam):
+    account = exam.ravens.user
+    account.set_password("secret")
+    account.save()
+    basic = {"Authorization": f"Basic {base64.b64encode(b'ravens:secret').decode()}"}
+    assert at(HOME, Client()).get("/api/ccs/contests/cup/problems", headers=basic).status_code == 403
+
+    exam.at("before")
+    reader = reader_of(account, "cup")
+    assert still_allowed([reader]) == {reader}
+    exam.at("running")
+    assert still_allowed([reader]) == set()
+
+
+def test_no_shared_page_and_no_stream_passes_by_the_rule(exam):
+    client = browser(exam.ravens, HOME)
+
+    assert shared(client, "/problems/A") is None
+    assert _readers("cup", [client.session.session_key])[0] == [None]
+    assert first_events(client) == {}
+
+
+def test_visitors_see_the_scoreboard_but_no_problem_until_the_end(exam):
+    sent = exam.judged(exam.ravens, "Accepted")
+    clarifications.announce(exam.activity, "A Zebra crossing has stripes.", by="user:1")
+    for visitor in (Client(), factories.logged_in(factories.UserFactory())):
+        seen = {door: unpacked(visitor.get(door).getvalue()) for door in site_addresses(sent)} | first_events(visitor)
+
+        assert [door for door, text in seen.items() if TITLE in text] == []
+        assert "Ravens" in seen["/contests/cup/scoreboard"]
+
+    exam.at("results shown")
+    assert TITLE in words(Client().get(PAGE))
+    assert TITLE in words(browser(exam.ravens, HOME).get(PAGE))
+
+
+def test_operators_other_contests_and_the_time_before_the_start_are_free(exam):
+    homework = factories.ActivityFactory(slug="homework")
+    factories.ParticipantFactory(activity=homework, user=exam.ravens.user)
+    home, jury = browser(exam.ravens, HOME), factories.UserFactory(superuser=True)
+    factories.ParticipantFactory(activity=exam.activity, user=jury)
+
+    assert home.get("/contests/homework").status_code == 200
+    assert TITLE in words(at(HOME, factories.logged_in(jury)).get(PAGE))
+    exam.at("before")
+    assert home.get("/contests/cup").status_code == 200
+    browser(exam.ravens, SEAT).post("/contests/cup/computer")
+    assert not Computer.objects.exists()
+
+
+def test_a_window_starts_only_in_the_room_and_frees_the_team_at_its_end(exam):
+    exam.use_windows(30)
+    home, seat, start = browser(exam.ravens, HOME), browser(exam.ravens, SEAT), "/contests/cup/parts/1/start"
+
+    assert home.get("/contests/cup").status_code == 200
+    assert [one.post(door).status_code for one in (home, seat) for door in (start, f"{API}/rounds/1/start")] == [403] * 4
+    assert not PersonalTime.objects.exists()
+
+    seat.post("/contests/cup/computer")
+    seat.post(start)
+    assert (seat.get(PAGE).status_code, home.get(PAGE).status_code) == (200, 403)
+    PersonalTime.objects.update(started_at=database_now() - HOUR * 0.9)
+    assert home.get(PAGE).status_code == 200
+
+
+def test_without_the_cookie_only_an_address_of_its_own_passes(exam):
+    program = at(SEAT, program_of(exam.ravens.user))
+    assert program.get(API).json()["code"] == "contest.computerUnconfirmed"
+    seat = seated(exam.ravens)
+    assert program.get(API).status_code == 200
+
+    seated(exam.otters)
+
+    assert program.get(API).json()["code"] == "contest.otherComputer"
+    assert at(NEXT_SEAT, seat).get(PAGE).status_code == 200
+    assert at(HOME, seat).get(PAGE).status_code == 403
+
+
+def test_the_jury_moves_a_team_but_never_out_of_the_networks(exam):
+    old, new, home = seated(exam.ravens), browser(exam.ravens, NEXT_SEAT), browser(exam.ravens, HOME)
+    jury, dialog = exam.browser(Role.JURY), f"/admin/contests/participant/{exam.ravens.id}/allow-computer/"
+    new.post("/contests/cup/computer")
+    home.get(PAGE)
+    overview = words(jury.get("/admin/contest/cup/"))
+    assert f"Ravens was refused at a second computer: {NEXT_SEAT}" in overview
+    assert f"Ravens was refused outside the networks: {HOME}" in overview
+
+    assert not OpenForm(jury, dialog).send(computer=Computer.objects.get(address=HOME).id)
+    assert OpenForm(jury, dialog).send()
+
+    assert "was refused" not in words(jury.get("/admin/contest/cup/"))
+    assert [one.get(PAGE).status_code for one in (old, new, home)] == [403, 200, 403]
+    assert new.cookies[COOKIE].value not in str(list(Computer.objects.values_list()))
+
+    assert OpenForm(jury, f"/admin/contests/activity/{exam.activity.id}/free-computers/").send()
+    assert "Use this computer" in words(old.get(PAGE))
+
+
+def test_refusals_are_few_and_go_with_the_login_addresses(exam):
+    seated(exam.ravens)
+    for last in range(10, 18):
+        browser(exam.ravens, f"10.1.2.{last}").get(PAGE)
+    assert Computer.objects.filter(is_bound=False).count() == 5
+
+    Computer.objects.update(at=database_now() - 31 * 24 * HOUR)
+    delete_old_logins()
+
+    assert [one.address for one in Computer.objects.all()] == [SEAT]
+
+
+def test_saving_networks_names_a_typo_and_warns_of_unseen_teams_and_of_a_proxy(cup):
+    cup.at("before")
+    jury = cup.browser(Role.JURY)
+    form = OpenForm(jury, SETTINGS)
+    assert not form.send(networks="10.1.2.0/24, 10.1.300.1")
+    assert "“10.1.300.1” is not an address" in form.errors
+
+    assert not form.send(networks=" 10.1.2.7/24;2001:db8::/64")
+    assert form.effects[0].startswith("None of the teams has been seen in these networks")
+    for team in (cup.otters, cup.ravens):
+        browser(team, SEAT).get("/contests/cup")
+    assert not form.send()
+    assert form.effects[0].startswith("All teams have come from one address")
+
+    jury.defaults["HTTP_X_FORWARDED_FOR"] = HOME
+    assert form.send()
+    assert "must set ASSIZE_PROXIES" in words(jury.get(SETTINGS))
+    assert ContestOptions.objects.get().networks == ["10.1.2.0/24", "2001:db8::/64"]
+
+
+def test_a_script_confines_a_contest(cup):
+    script = program_of(factories.UserFactory(superuser=True))
+    asked = {"networks": "10.1.2.0/24", "oneComputer": True, "reason": "The lab"}
+
+    question = script.patch(API, asked, content_type="application/json").json()
+    script.patch(API, asked | {"confirm": question["confirm"]}, content_type="application/json")
+
+    options = Activity.objects.get().options
+    assert (options.networks, options.one_computer) == (["10.1.2.0/24"], True)
