@@ -14,11 +14,12 @@ from judging.files import collect_unattached
 from judging.models.answers import forget_old_answers
 from judging.models.tokens import keep_tokens
 from judging.periodic.run import ENDING_LEASES, FINDING_ALERTS
+from judging.periodic.swept import Swept
 from judging.queue import close_if_drained, forget_gone, learn_abilities, verify, work_off
 from judging.queue.channel.process_outcome import process_left_over
 from judging.queue.lanes.idle import rest_lanes
 from judging.queue.missing_files import resume_found
-from judging.queue.reap import Swept, end_expired_leases, take_back_orphans
+from judging.queue.reap import end_expired_leases, take_back_orphans
 from judging.queue.runners.pause_failing import pause_failing
 from judging.queue.runners.unapproved_keys import forget_unapproved
 from judging.text import many

@@ -1,4 +1,4 @@
-"""The one transaction of a verb, and what the outside hears when the database cannot serve it."""
+"""Transactions for the queue's operations. They turn the database's errors into refusals."""
 
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
@@ -27,9 +27,10 @@ UNANSWERED = (
 
 @contextmanager
 def one_transaction() -> Iterator[None]:
-    """A durable transaction: it nests in no other but a `joint_transaction`, so what it answered is what is stored.
+    """Provide a transaction that commits when the block ends, so that what the caller answers is stored.
 
-    Raises StorageBusy when a lock or statement timeout ended it, StorageUnavailable when the database is gone.
+    It can be nested only in a `joint_transaction`. Raises StorageBusy after a timeout, and
+    StorageUnavailable if the database is gone.
     """
     with one_read(), atomic(durable=not IS_JOINT.get()):
         yield
@@ -40,7 +41,10 @@ def one_transaction() -> Iterator[None]:
 
 @contextmanager
 def joint_transaction() -> Iterator[None]:
-    """Make one transaction of all the verbs in this block. The caller answers nobody before the block has ended."""
+    """Make one transaction of all operations in this block.
+
+    Send no answer before the block has ended.
+    """
     with one_transaction():
         # A trial has the triggers write their records before the end.
         if signer():
@@ -60,10 +64,10 @@ def slow_transaction() -> Iterator[None]:
 
 @contextmanager
 def one_read() -> Iterator[None]:
-    """Read outside of a verb's transactions, with the same errors when the database cannot answer.
+    """Turn the database's errors into StorageBusy or StorageUnavailable, without opening a transaction.
 
-    A connection that broke is dropped, so that the process's next call opens another: commands and tickers have no
-    request whose end would do it. Raises StorageBusy, StorageUnavailable.
+    A broken connection is closed, so that the next call opens a new one. Django does that only at
+    the end of a request, which commands and background loops do not have.
     """
     try:
         yield

@@ -9,7 +9,7 @@ from django.db import transaction
 Step = Callable[[], object]
 
 IS_JOINT: ContextVar[bool] = ContextVar("is_joint", default=False)
-"""True while several verbs share one transaction."""
+"""True while several operations share one transaction."""
 _last_steps: ContextVar[list[Step] | None] = ContextVar("last_steps", default=None)
 
 
@@ -55,7 +55,7 @@ def after_commit(step: Step) -> None:
 
 @contextmanager
 def joint() -> Iterator[None]:
-    """Let the verbs in this block be a part of the transaction under way."""
+    """Let the operations in this block be a part of the transaction under way."""
     token = IS_JOINT.set(True)
     try:
         yield
@@ -64,5 +64,5 @@ def joint() -> Iterator[None]:
 
 
 def savepoint() -> AbstractContextManager[None]:
-    """Undo this block after an error, if its verbs share a transaction. Otherwise each commits by itself."""
+    """Undo this block after an error, if its operations share a transaction. Otherwise each commits by itself."""
     return atomic() if IS_JOINT.get() else nullcontext()

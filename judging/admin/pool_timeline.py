@@ -143,10 +143,10 @@ class _Line:
             return False
         if change is None:
             # A pool's own dialog sums up the runners that it has just retagged or resumed.
-            if self.change.verb in {RETAGGED, "resumed"} and gap < SAME_REQUEST:
+            if self.change.action in {RETAGGED, "resumed"} and gap < SAME_REQUEST:
                 self.summary = entry.get_change_message()
             return bool(self.summary)
-        if (change.verb, change.rest) != (self.change.verb, self.change.rest):
+        if (change.action, change.rest) != (self.change.action, self.change.rest):
             return False
         self.change.names.update(change.names)
         self.last_at = entry.action_time
@@ -159,7 +159,7 @@ class _Line:
         else:
             names = sorted(self.change.names.values(), key=lambda name: (len(name), name))
             runners = names[0] if len(names) == 1 else many(len(names), "runner")
-            words = f"{operator} {self.change.verb} {runners}{self.change.rest}"
+            words = f"{operator} {self.change.action} {runners}{self.change.rest}"
             if len(names) > 1:
                 detail = detail or listed(names)
         return Event(self.first.action_time, self.last_at, words, detail=detail and f"({detail})", tone="off")

@@ -29,7 +29,10 @@ WRITE = "SELECT * FROM judge_write(%s, %s, %s, %s, %s, %s, %s, %s, %s, %s, %s, %
 
 @dataclass(frozen=True, slots=True)
 class ThreadRow:
-    """A thread as it was read under its lock; `n`, `tail` and `last_at` are the last record's."""
+    """A thread's row, read under its lock.
+
+    `n`, `tail` and `last_at` are its last record's number, hash and time.
+    """
 
     id: UUID
     organization: UUID | None
@@ -66,7 +69,10 @@ class Change:
 
 @dataclass(frozen=True, slots=True)
 class Route:
-    """The announcement of newly claimable work: its kind, its pools, and the runners that have failed at it."""
+    """Describes newly claimable work, so that the right runners are woken.
+
+    `failed` are those that failed at it.
+    """
 
     problem_type: str
     external: bool
@@ -76,7 +82,10 @@ class Route:
 
 @dataclass(frozen=True, slots=True)
 class Statement:
-    """A statement that writes something else for the same verb, such as a result. It must not write jobs or threads."""
+    """Another statement to send with the write, such as a result's INSERT.
+
+    It must not change jobs or threads.
+    """
 
     sql: str
     values: Sequence[Any]
@@ -84,7 +93,7 @@ class Statement:
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """The changes of one verb to one thread, to be written under the thread's lock."""
+    """All changes that one operation has made to one locked thread."""
 
     thread: ThreadRow
     changes: Sequence[Change]
@@ -92,7 +101,7 @@ class Outcome:
     at: datetime
 
     def values(self) -> list[Any]:
-        """Return what `judge_write` is told."""
+        """Return the arguments of `judge_write`."""
         records = _chain(self.thread, self.changes)
         last, head = records[-1], self.head
         documents = ([_stored(record) for record in records], *_rows(records, self.changes))
@@ -102,12 +111,12 @@ class Outcome:
 
 
 def append(outcome: Outcome, *, also: Sequence[Statement] = ()) -> Route | None:
-    """Write the records of these changes, the rows that they leave and the thread's new head. Run the statements of `also` with them.
+    """Write the changes of a locked thread, together with the statements in `also`.
 
-    The caller holds the thread's lock. Returns the route of work that has become claimable by this, or None.
-    Raises a database error when a row is not what it was under the lock: a bug, so nothing is written.
+    Return the route of the work that this made claimable, if any. If a row has changed since it was
+    locked, which would be a bug, the database raises an error and writes nothing.
     """
-    # They are writing CTEs, which PostgreSQL runs to their end whether or not they are read.
+    # PostgreSQL runs a writing CTE to its end, even if nothing reads from it.
     ctes = ", ".join(f"also_{place} AS ({one.sql})" for place, one in enumerate(also))
     values = [value for one in also for value in one.values]
     with prepared_cursor() as cursor:
@@ -116,30 +125,39 @@ def append(outcome: Outcome, *, also: Sequence[Statement] = ()) -> Route | None:
 
 
 def append_all(outcomes: Sequence[Outcome]) -> list[Route]:
-    """As append, for several threads in one round trip: all of it is written, or nothing. The routes there are."""
-    # Not prepared: there are ten lengths, and each as often as values may be missing.
+    """Write the changes of several threads in one round trip.
+
+    Return the routes of newly claimable work.
+    """
+    # This is not prepared, because its text and its parameters' types vary too much.
+    statement = " UNION ALL ".join([WRITE] * len(outcomes))
+    values = [value for outcome in outcomes for value in outcome.values()]
     with connection.cursor() as cursor:
-        routes = _run(cursor, " UNION ALL ".join([WRITE] * len(outcomes)), [value for one in outcomes for value in one.values()])
+        routes = _run(cursor, statement, values)
     return [route for route in routes if route is not None]
 
 
 def _run(cursor: CursorWrapper, statement: str, values: Sequence[Any]) -> list[Route | None]:
     cursor.execute(statement, values)
-    rows = cursor.fetchall()
     return [
-        Route(kind, external, frozenset(pools), frozenset(failed or ())) if fresh else None for fresh, kind, external, pools, failed in rows
+        Route(kind, external, frozenset(pools), frozenset(failed or ())) if is_claimable else None
+        for is_claimable, kind, external, pools, failed in cursor.fetchall()
     ]
 
 
 def _chain(thread: ThreadRow, changes: Sequence[Change]) -> list[Record]:
-    """The changes as records that go on from the thread's tail."""
+    """Turn the changes into ledger records.
+
+    Each record's hash covers the hash of the one before.
+    """
     records: list[Record] = []
     n, tail = thread.n, thread.tail
     for change in changes:
         n += 1
         move = change.move
         after = row_digest(change.after) if change.after else NO_ROW
-        record = Record(thread.id, n, move.at, version_of(move, change.actor), move.type, move.job, change.actor, move.data, after)
+        version = version_of(move, change.actor)
+        record = Record(thread.id, n, move.at, version, move.type, move.job, change.actor, move.data, after)
         tail = record.chained(tail)
         records.append(record._replace(hash=tail))
     return records
@@ -150,16 +168,16 @@ def _stored(record: Record) -> dict[str, object]:
 
 
 def _columns(row: JobRow, n: int) -> Mapping[str, object]:
-    """A row under its columns' names, with the number of the record that left it."""
+    """Return a job's row by the table's column names. `n` is the number of its last record."""
     document = row_document(row)
     return {column_of(name): document[name] for name in document} | {"n": n}
 
 
 def _rows(records: Sequence[Record], changes: Sequence[Change]) -> tuple[Documents, Documents, Documents, Documents]:
-    """Return what the changes leave: jobs opened, jobs moved (with what they were), deliveries begun and ended.
+    """Return four lists for `write.sql`: new jobs, changed jobs, new leases and ended leases.
 
-    A job that moved twice is written once, from what it was first to what it is last. One that was reclaimed
-    leaves nothing: its verb deletes the row, which the records written here allow.
+    A job that moved twice is written once, in its last state. A removed job is not listed, because
+    its operation deletes the row afterwards.
     """
     first: dict[UUID, JobRow | None] = {}
     last: dict[UUID, tuple[JobRow, int]] = {}

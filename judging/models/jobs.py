@@ -1,4 +1,4 @@
-"""Jobs, their deliveries, and what the deliveries brought back."""
+"""Jobs, their leases, and the results and files that runners send."""
 
 from django.db import models
 from django.db.models import Q
@@ -26,10 +26,11 @@ class JobQuerySet(models.QuerySet["Job"]):
 
 
 class Job(models.Model):
-    """One attempt at judging a submission. Written by `judging.ledger.append` alone, with its record.
+    """One attempt at judging a submission.
 
-    A trigger refuses a change without a record. What a row must be is the table's constraint `job_holds`: one function for all of
-    its rules, each with a name. `judging.rules.transitions` says how each record changes the columns.
+    Only `LockedThread` in judging/queue/lock.py changes a job, by the rules in
+    judging/rules/transitions.py. A trigger refuses any change without a ledger record, and the
+    constraint `job_holds` refuses an invalid row.
     """
 
     id = models.UUIDField(
@@ -44,8 +45,8 @@ class Job(models.Model):
         related_name="jobs",
         help_text="Its jobs run one at a time, and share a chain of records in the audit log.",
     )
-    # Every claim and every report writes each index again: keys that begin another index, or that only a deletion
-    # would look up, have none of their own.
+    # Every claim and report updates all indexes. So these keys get no index of their own: another
+    # index begins with them, or only a deletion would look them up.
     submission = models.ForeignKey(
         Submission,
         on_delete=models.PROTECT,
@@ -184,7 +185,7 @@ class Job(models.Model):
             ("void_job", "Can remove a verdict"),
         ]
         constraints = [
-            # A running job has started: that one runs at most in a thread follows from this, too.
+            # A running job has started, so this also allows only one running job in a thread.
             models.UniqueConstraint(
                 name="job_one_started_per_thread",
                 fields=["thread"],
@@ -204,11 +205,12 @@ class Job(models.Model):
             models.Index(name="job_open_in_thread", fields=["thread"], condition=_OPEN),
             models.Index(name="job_finished", fields=["finished_at"], condition=Q(finished_at__isnull=False)),
             models.Index(name="job_newest", fields=["-created_at", "-id"]),
-            # Few among many: without it the operators' list of what was given up would read every job there is.
+            # Without this small index, the list of jobs that were given up would read every job.
             models.Index(
                 name="job_unjudged", fields=["state", "-created_at"], condition=Q(state__in=sorted(FINISHED - {JobState.COMPLETED}))
             ),
-            # The operators' filter by class; most jobs are in the contest's, and cost nothing here.
+            # This serves the filter by priority. Most jobs have the contest's priority, and are
+            # left out.
             models.Index(name="job_unusual_class", fields=["priority", "-created_at"], condition=~Q(priority=int(Priority.CONTEST))),
             models.Index(name="job_in_lane", fields=["lane", "-created_at"]),
         ]
@@ -218,7 +220,7 @@ class Job(models.Model):
 
     @property
     def memory_remedy(self) -> str:
-        """Return what to do if it failed because its last runner had too little memory."""
+        """Return what to do if the job failed because its last runner had too little memory."""
         last = self.delivery_set.filter(fence=self.fence).exclude(needs_mib=None)
         if self.state != JobState.FAILED or not last.exists():
             return ""
@@ -226,18 +228,20 @@ class Job(models.Model):
 
     @property
     def unjudgeable_because(self) -> str | None:
-        """The sentence with which a runner said that no runner can judge this attempt; None if none said so."""
+        """Return a runner's explanation of why no runner can judge this job, if it gave one."""
         result = getattr(self, "result", None)
         return result.failure_reason if result and not result.verdict and not result.infrastructure_failure else None
 
 
 class LeaseToken(models.Model):
-    """A lease token: a job given to a runner once. Kept as evidence after it ended.
+    """One runner's lease of one job. The row stays as evidence after the lease has ended.
 
-    `runner` has no constraint in the database: a forgotten runner's history stays. Nor has `job`: it would cost every
-    claim a look, and the audit of everything compares each delivery with the ledger. judging/rules/failures.py decides `failure`.
-    `tests_done`, `tests`, `tested_at` and `runs` follow from no record (judging/queue/finished_tests.py). Giving way sets `tested_at` too.
-    Nor do `is_fallback` and `fallback_fleet`, because the ledger knows no pools, nor the three columns about a missing file.
+    The table, the APIs and the ledger call a lease a delivery.
+
+    `runner` has no foreign key constraint, so that a deleted runner's history stays. `job` has none
+    either, which saves every claim a lookup. The audit compares each lease with the ledger instead.
+    It cannot check the columns about finished tests, fallbacks and missing files, which have no
+    records.
     """
 
     token = models.UUIDField(
@@ -321,7 +325,7 @@ class LeaseToken(models.Model):
         ]
         indexes = [
             models.Index(name="delivery_by_runner", fields=["runner", "-claimed_at"]),
-            # Few among many: each claim looks for its runner's.
+            # Each claim looks for its runner's recent failures, which are rare.
             models.Index(name="delivery_failed", fields=["runner", "ended_at"], condition=~Q(failure="")),
             models.Index(name="delivery_missed", fields=["job"], condition=Q(missed_at__isnull=False)),
         ]
@@ -331,7 +335,10 @@ class LeaseToken(models.Model):
 
 
 class Attachment(models.Model):
-    """A file a delivery left under a role (`log`, `details`); roles are per delivery."""
+    """A file that a runner attached to its lease.
+
+    `name` is its role, such as `log` or `details`.
+    """
 
     delivery = models.ForeignKey(LeaseToken, on_delete=models.CASCADE, related_name="attachments")
     name = models.CharField(max_length=128)
@@ -346,7 +353,7 @@ class Attachment(models.Model):
 
 
 class RunnerAttachment(models.Model):
-    """A file about the runner itself; a new one under the same name replaces it."""
+    """A file about the runner itself. A new file with the same name replaces it."""
 
     runner = models.ForeignKey(Runner, on_delete=models.CASCADE, related_name="attachments")
     name = models.CharField(max_length=128)
@@ -361,11 +368,13 @@ class RunnerAttachment(models.Model):
 
 
 class Result(models.Model):
-    """The result that one delivery reported, keyed on its lease token; at most one a job.
+    """The result that a runner reported under one lease. A job has at most one.
 
-    It outlives its job's row, which `prune` removes: hence no constraint, and the submission and attempt again.
-    `verdict` is empty when the job was given up after an infrastructure failure, or when no runner can ever judge it: then
-    `failure_reason` is the sentence for its author. `extra` and `props` are compact JSON or empty.
+    A result stays when `prune` removes its job. So `job` has no constraint, and the submission and
+    attempt are repeated here.
+
+    `verdict` is empty if the job failed. If no runner can ever judge the job, `failure_reason` is a
+    sentence for its author. `extra` and `props` are compact JSON, or empty.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -403,7 +412,7 @@ class Result(models.Model):
 
     @property
     def documents(self) -> tuple[str, str, str, str]:
-        """Return what it holds besides verdict and scores."""
+        """Return the result's texts besides its verdict, in the order of their digest."""
         return self.failure_reason, self.runner_version, self.extra, self.props
 
     @property
@@ -413,6 +422,6 @@ class Result(models.Model):
 
     @property
     def slowest_ms(self) -> int | None:
-        """Return the time of the slowest test, if the runner told it."""
-        said = read_object(self.props).get("timeMs")
-        return said if isinstance(said, int) else None
+        """Return the time of the slowest test, if the runner reported it."""
+        slowest = read_object(self.props).get("timeMs")
+        return slowest if isinstance(slowest, int) else None

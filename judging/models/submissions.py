@@ -1,4 +1,4 @@
-"""Submissions and how they reach a runner: lanes, threads, submissions, tickets."""
+"""Submissions, and the lanes and threads in which their jobs wait."""
 
 from django.contrib.postgres.fields import ArrayField
 from django.db import models
@@ -29,12 +29,14 @@ class Hold(models.TextChoices):
 
 
 class Lane(models.Model):
-    """How a stream of work is routed. `pools` are the effective ones, never empty.
+    """The queue of one problem in one contest. It decides which runners get its jobs.
 
-    `config` is compact JSON or empty, passed to runners verbatim. `version` pins what rejudges judge by; None: the
-    newest. `active` says claimable work may be here: set with the work, cleared by the sweep; it may be true in vain.
-    It is false in vain only until the next sweep, if the work came while a change had locked the lane.
-    `is_trial` says that it belongs to a trial run, whose teams a runner without a sandbox may judge.
+    `pools` is never empty. `config` is compact JSON or empty, and is passed to runners unchanged.
+    `version` pins the version that rejudges use, and None means the newest. `is_trial` marks a
+    trial run, which runners without a sandbox may judge.
+
+    `active` says that the lane may have claimable work. It is set when work arrives, and the reaper
+    clears it. If the lane was locked when work arrived, the reaper's next run sets it.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -72,11 +74,14 @@ class Lane(models.Model):
 
 
 class Thread(models.Model):
-    """Jobs that must be judged one at a time, and the row that every verb locks first.
+    """A group of jobs that are judged one at a time.
 
-    `n`, `tail` and `last_at` are the ledger's: the last record's number, hash and time. The head columns
-    follow from the open jobs and are kept by the one writer; a claim reads nothing else to choose. What a row must be is
-    the table's constraint `thread_holds`. A trigger keeps `head_needs` while the thread is claimable (judging/sql/queue/keep_needs.sql).
+    Every operation on a job first locks its thread. `n`, `tail` and `last_at` are the number, hash
+    and time of the thread's last ledger record.
+
+    `head` is the next waiting job. The other `head_` columns copy what a claim needs to know about
+    that job, so that a claim can choose from this table alone. `claimable` says that a job waits
+    and none runs. write.sql keeps these columns, and keep_needs.sql keeps `head_needs`.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -121,12 +126,14 @@ class Thread(models.Model):
 
 
 class Submission(models.Model):
-    """A submission of a participant. `author` is the participant's id, None when it came from the jury.
+    """A program that was sent in.
 
-    `props` is compact JSON or empty. `attempts` is the number of the last one, whose row may be pruned by now.
-    People call it by its `number`, s1042, which counts up over all contests, with gaps. `created_at` is when it arrived.
-    An excluded one is judged as any other and does not count, until it is counted again; so is one that arrived after the
-    end, which is `late` for ever.
+    `author` is the participant's id, or None for the jury's own programs. `props` is compact JSON
+    or empty. `attempts` is the number of the last attempt. People know a submission by its
+    `number`, such as s1042, which counts up over all contests, with gaps.
+
+    An excluded submission is judged like any other, but does not count. One that arrived after the
+    end is marked as `late` for ever, and is excluded at first.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -165,7 +172,7 @@ class Submission(models.Model):
 
 
 class SubmissionFile(models.Model):
-    """One file of a submission under its role; `source` comes first."""
+    """One file of a submission. `name` is its role, and the role `source` comes first."""
 
     submission = models.ForeignKey(Submission, on_delete=models.CASCADE, related_name="files")
     position = models.PositiveSmallIntegerField()
@@ -184,9 +191,10 @@ class SubmissionFile(models.Model):
 
 
 class Ticket(models.Model):
-    """The receipt of a job-opening request under an idempotency key.
+    """The receipt of a submission that was sent with an idempotency key.
 
-    `scope` keeps authors apart; `content` is the SHA-256 of what was asked, so that another content is refused.
+    `scope` keeps different authors' keys apart. `content` is a digest of the request, so that the
+    same key with other content is refused.
     """
 
     organization = models.UUIDField(null=True, editable=False)

@@ -1,4 +1,7 @@
-"""Run the table of periodic steps, for servers, `reap` and `prune` alike. Any number can run at once."""
+"""Run the periodic steps.
+
+Servers and the commands `reap` and `prune` all use this, and may overlap.
+"""
 
 import threading
 import time
@@ -28,12 +31,13 @@ HANGS = f"It has not ended within {PATIENCE_SECONDS} seconds."
 ENDING_LEASES = "ending expired leases"
 FINDING_ALERTS = "finding alerts"
 _left_behind: dict[Periodic, threading.Thread] = {}
+"""The threads of the steps that did not end in time."""
 
 
 def steps_of(every: Every) -> list[Periodic]:
-    """Return the steps of one pace: those of `judging/startup.py` in its order, then the others.
+    """Return the steps of one pace: first those of `judging/startup.py`, in its order, then the others.
 
-    Django loads the features first, but no expired lease may wait for a feature's slow step.
+    Django loads the features first, but an expired lease must not wait for a feature's slow step.
     """
     steps = [step for step in PERIODIC if step.every is every]
     return sorted(steps, key=lambda step: not _is_of_queue(step))
@@ -44,9 +48,10 @@ def _is_of_queue(step: Periodic) -> bool:
 
 
 def run_periodic(every: Every, *, may_wait: bool = False) -> list[StepRun]:
-    """Run each step of a pace, and store how it ended. Only a lost database stops this, with StorageUnavailable.
+    """Run each step of a pace, and store how it ended.
 
-    A caller that `may_wait` runs them in its own thread, however long they take.
+    With `may_wait`, the steps run in the caller's thread, however long they take. A failing step
+    does not stop the others. Raises StorageUnavailable if the database is gone.
     """
     steps = steps_of(every)
     runs = []
@@ -54,7 +59,7 @@ def run_periodic(every: Every, *, may_wait: bool = False) -> list[StepRun]:
         if run.error:
             require_database()
         runs.append(run)
-    # A locked table must not keep `reap` from its next pace.
+    # If the table is locked, skip the bookkeeping, so that `reap` can go on with its next pace.
     with suppress(StorageBusy), one_read():
         if every is Every.SWEEP:
             _note_sweep(runs)
@@ -94,7 +99,7 @@ def _run_aside(steps: Sequence[Periodic]) -> Iterator[StepRun]:
         connections.close_all()
 
     let_go()
-    # Not an executor, whose threads would keep the process from ending.
+    # An executor's threads would keep the process from ending, so this is a daemon thread.
     thread = threading.Thread(target=work, name="reaper", daemon=True)
     thread.start()
     done = 0
@@ -112,21 +117,21 @@ def _run_aside(steps: Sequence[Periodic]) -> Iterator[StepRun]:
 
 
 def wait_for_slow_steps() -> None:
-    """Let the steps that were left behind end, before the process does. They may only be slow."""
+    """Wait for the steps that were left behind, before the process ends. They may only be slow."""
     for _ in range(LAST_WAITS):
         slow = [thread for thread in _left_behind.values() if thread.is_alive()]
         if not slow:
             return
         slow[0].join(PATIENCE_SECONDS)
-        # `start` and Kubernetes begin no other `reap` meanwhile.
+        # `start` and Kubernetes begin no other `reap` while this one runs, so keep sweeping.
         run_periodic(Every.SWEEP)
         run_periodic(Every.WATCH)
 
 
 def take_turn(step_name: str, period: timedelta) -> bool:
-    """Return False if a process has begun or ended this step within the period.
+    """Return True if no process has run this step within the period, and note that we are running it.
 
-    This is a guarded update, because a transaction pooler would leak an advisory lock.
+    This is a conditional UPDATE, because a transaction pooler would leak an advisory lock.
     """
     step = ReaperStep.objects.filter(name=step_name)
     with suppress(StorageBusy), one_read():
@@ -136,7 +141,10 @@ def take_turn(step_name: str, period: timedelta) -> bool:
 
 
 def sweep() -> Swept:
-    """Do all that the clock decides. Then raise what a step of the queue has raised, such as StorageBusy."""
+    """Run the reaper's most frequent steps once.
+
+    If one of the queue's own steps failed, raise its error.
+    """
     runs = run_periodic(Every.SWEEP, may_wait=True)
     for run in runs:
         if run.error and run.result is None and _is_of_queue(run.step):
@@ -145,11 +153,12 @@ def sweep() -> Swept:
 
 
 def sweep_if_due(every: timedelta) -> Swept | None:
-    """Sweep, unless some process did less than `every` ago."""
+    """Run a sweep, unless some process has done so within `every`."""
     return swept_by(run_periodic(Every.SWEEP)) if take_turn(ENDING_LEASES, every) else None
 
 
 def swept_by(runs: Sequence[StepRun]) -> Swept:
+    """Add up the counts of these steps."""
     counts: Counter[str] = Counter()
     for run in runs:
         if isinstance(run.result, Swept):
@@ -158,7 +167,7 @@ def swept_by(runs: Sequence[StepRun]) -> Swept:
 
 
 def _note_sweep(runs: Sequence[StepRun]) -> None:
-    """A sweep counts only if it has ended the expired leases."""
+    """Store what a sweep did. Its time is stored only if it could end the expired leases."""
     swept = swept_by(runs)
     columns: dict[str, object] = {"last_sweep": swept.summary[:200]}
     if any(run.step.name == ENDING_LEASES and not run.error for run in runs):

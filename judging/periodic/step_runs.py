@@ -1,4 +1,4 @@
-"""Store how the reaper's steps ended, for its page, its alert and `start`."""
+"""Store how the reaper's steps ended, for its page, its alert and the command `start`."""
 
 from collections.abc import Iterable
 from contextvars import ContextVar
@@ -14,7 +14,7 @@ from judging.models import ReaperStep
 from judging.periodic.swept import Swept
 from judging.text import cut, many, storable
 
-# One statement for a whole sweep. A run without work or without an error keeps the last one.
+# One statement stores a whole sweep. A run without work or without an error keeps the earlier ones.
 _STORE = """
 INSERT INTO judging_reaperstep AS old (name, tried_at, succeeded_at, work, worked_at, error, failed_at, failing_since)
 SELECT name, at, CASE WHEN error = '' THEN at END, work, CASE WHEN work <> '' THEN at END,
@@ -32,10 +32,11 @@ ON CONFLICT (name) DO UPDATE SET
 
 
 FAILURES: ContextVar[list[Exception]] = ContextVar("failures")
-"""The errors of the reaper's present step, also those that it only logs."""
+"""The errors of the step that is running, including those that it only logs."""
 
 
 def note_failure(error: Exception) -> None:
+    """Mark the running step as failed, although it goes on."""
     FAILURES.get([]).append(error)
 
 
@@ -47,7 +48,7 @@ class StepRun(NamedTuple):
 
     @property
     def work(self) -> str:
-        """Return what it did, or nothing."""
+        """Describe what the step did. The text is empty if it found nothing to do."""
         if isinstance(self.result, str | Swept):
             return str(self.result)
         if isinstance(self.result, JobsRemoved):
@@ -56,7 +57,7 @@ class StepRun(NamedTuple):
 
 
 def store_runs(runs: Iterable[StepRun]) -> None:
-    # Of steps with one name, a failed one is kept.
+    # If several steps have the same name, store a failed one.
     by_name = {str(run.step): run for run in sorted(runs, key=lambda run: bool(run.error))}
     works = [run.work for run in by_name.values()]
     errors = [error_line(run.error) if run.error else "" for run in by_name.values()]
@@ -70,14 +71,17 @@ def stored_steps(steps: Iterable[Periodic]) -> list[ReaperStep]:
 
 
 def failing_steps(steps: Iterable[Periodic] = PERIODIC) -> QuerySet[ReaperStep]:
-    """The row of a feature that was removed stays, and must not count."""
+    """Return the stored rows of those steps that are failing.
+
+    Rows of removed features are left out.
+    """
     return ReaperStep.objects.filter(name__in=list(map(str, steps))).exclude(failing_since=None)
 
 
 def error_line(error: BaseException) -> str:
     """Return an error's class and first line. The database's further lines can quote a row."""
     if isinstance(error, StorageBusy):
-        # Its own words are for a team. The database's say what it waited for.
+        # Our own message is for teams. The database's message says what it waited for.
         error = error.__cause__ or error
     first_line = str(error).partition("\n")[0]
     return cut(storable(f"{type(error).__name__}: {first_line}"), 300)

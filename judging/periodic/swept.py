@@ -7,7 +7,10 @@ from judging.text import many
 
 @dataclass(slots=True)
 class Swept:
-    """The work of one sweep, counted. `bad` counts rows that raised an error; they never stop the sweep."""
+    """The counts of one sweep.
+
+    `lapsed` counts expired leases, and `bad` counts rows that raised an error.
+    """
 
     returned: int = 0
     given_up: int = 0
@@ -21,7 +24,10 @@ class Swept:
     bad: int = 0
 
     def __str__(self) -> str:
-        """Return the counts that are not 0, for a terminal. Lanes that were marked idle change nothing for anybody."""
+        """List the counts that are not 0.
+
+        Idle lanes are left out, because they matter to no user.
+        """
         counts = [
             (self.lapsed, "lease", "expired"),
             (self.returned, "job", "returned to the queue"),
@@ -37,5 +43,5 @@ class Swept:
 
     @property
     def summary(self) -> str:
-        """Return what the operators' pages say of it: the counts that are not 0."""
+        """Return the counts for the operators' pages."""
         return str(self) or "nothing to do"

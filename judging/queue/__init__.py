@@ -1,55 +1,32 @@
-"""The verbs of the queue, in the order of a job's life. APIs, pages and commands call these; nothing else changes a job.
+"""The queue's operations. APIs, pages and commands call these, and nothing else changes a job.
 
-Participants
-  require_allowance       refuse a submission before its body is read, if the author may not send one now
-  submit                  store a submission and open its first job, once per idempotency key
-Runners
-  claim                   take the next job that the runner may judge, under a new lease
-  give_way                take more urgent work, and keep the long job of the jury's that it interrupts
-  undo_delivery           take a job back whose claim was never answered
-  renew, progress         extend the lease
-  note_tests              say how many tests are done
-  attach, attach_stored   keep files with the delivery
-  release                 give the job back, because the runner is stopping
-  report                  end the job with a result, or send it back after an infrastructure failure
-Runners on the channel
-  claim_on_channel        claim under a lease that heartbeats extend
-  start, beat, take_up    the run begins, goes on, goes on over another connection
-  lose                    the runner was silent for too long
-  finish, fail, abandon   the runner says how the run ended
-  process                 turn the output of a finished run into the result
-Members of a fleet
-  join, leave             register with the fleet's token; sign off
-Operators
-  rejudge                 open a new attempt at a submission; it replaces one that still waits
-  cancel                  end an open job; an attempt that it had replaced waits again
-  give_back               return a held job to the queue
-  prioritise              move an open job to another priority
-  void                    let a result no longer count
-  delete_submission, delete_work_of                         withdraw submissions
-  erase_content, erase_whole                                remove what was sent, and what runners wrote about it
-  approve, pause_runner, resume_runner, revoke, retag, forget    decide what a runner may judge
-  add_channel_runner, replace_channel_key                   give a runner its key for the channel
-  renew_channel_key                                         give a member that registers a new one
-  add_fleet, replace_fleet_token, resize_fleet              approve a whole group of runners
-  reroute, pause, resume  change the pools of lanes, stop them and let them go on
-  keep_hold, end_hold     keep teams' jobs in a new lane waiting, and let them go
-  amend                   replace the props of a submission that still waits for that
-  name_fallback           say which pool helps another with the jobs that have waited
-  switch_maintenance, switch_external                       change what the installation serves
-The clock
-  sweep                   end expired leases, and take back the jobs of revoked runners
-  work_off                open the attempts that rejudgings of many submissions ask for, some at a time
-  verify                  send in, compare and end what verifications of problem versions ask for, some at a time
-  end_cancelled           end a cancelled verification without waiting for the sweep
-  carry_over              give the present version to waiting jobs that lacked tests or a time limit, or are rejudged
-  lend_priority           give a job that generates tests the class of the work that waits for them
-  pause_failing           pause runners that keep failing where others succeed
-  forget_gone             forget the members of fleets that have long been silent
-  learn_abilities         give each fleet the abilities of its present members
-  prune                   remove finished jobs when their time is over
-  delete_evidence         delete the files that finished jobs left, and keep the jobs
-  restore                 bring pruned jobs back from the ledger
+Start with lock.py, which shows how every operation changes a job. docs/develop/queue.md has the rules.
+
+The life of a job
+  submit.py        Store a submission, and open its first job.
+  claim.py         Lease the next job to a runner. judging/sql/queue/pick.sql chooses the job.
+  give_way.py      Lease a more urgent job to a runner that holds a long one.
+  renew.py         Extend a lease.
+  attach.py        Attach files, such as a log, to a lease.
+  report.py        End a job with its result, or requeue it after an infrastructure failure.
+  release.py       Requeue the job of a runner that is stopping.
+  reap.py          End expired leases.
+
+What an operator can do to a job or a submission
+  rejudge.py       Open a new attempt.
+  cancel.py        End an open job.
+  give_back.py     Take a job from its runner, and requeue it.
+  prioritise.py    Change a job's priority.
+  void.py          Stop counting one result.
+  exclude.py       Stop counting a submission, or count it again.
+  delete.py        Withdraw submissions.
+
+Folders
+  channel/         The same life of a job, for runners on the WebSocket channel.
+  runners/         Approving, pausing and revoking runners, and their fleets and pools.
+  lanes/           Pausing, holding and rerouting whole lanes, and maintenance.
+  background/      Rejudgings and other work on many jobs, which the reaper does bit by bit.
+  retention/       Removing, erasing and restoring finished work.
 """
 
 from judging.periodic.run import sweep, sweep_if_due
@@ -83,7 +60,15 @@ from judging.queue.runners.fallbacks import name_fallback
 from judging.queue.runners.fleet_abilities import learn_abilities
 from judging.queue.runners.fleets import add_fleet, replace_fleet_token, resize_fleet
 from judging.queue.runners.members import forget_gone, join, leave
-from judging.queue.runners.operations import approve, describe_machine, forget, pause_runner, resume_runner, retag, revoke
+from judging.queue.runners.operations import (
+    approve,
+    describe_machine,
+    forget,
+    pause_runner,
+    resume_runner,
+    retag,
+    revoke,
+)
 from judging.queue.sending_limits import require_allowance
 from judging.queue.submit import NewSubmission, Receipt, SourceFile, known_key, sent_before, submit
 from judging.queue.void import void

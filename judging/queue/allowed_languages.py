@@ -1,4 +1,7 @@
-"""Tell an own judge's runner which languages a job may be compiled in. Only contests know that."""
+"""Find the languages that a job may be compiled in, for a runner with a judge of its own.
+
+Only contests know them, so they register a function here.
+"""
 
 from collections.abc import Callable
 from uuid import UUID
@@ -12,7 +15,10 @@ ALLOWED_LANGUAGES = StartupHook[Callable[[UUID], list[str]]]()
 
 
 def allowed_languages(job: ClaimedJob) -> list[str]:
-    """Return an empty list if nothing limits them. For a built-in type, the server has checked the language."""
+    """Return the job's languages, or an empty list if all are allowed.
+
+    For a built-in problem type the list is empty, because the server has checked the language.
+    """
     if job.problem_type in PROBLEM_TYPES:
         return []
     return [language for find in ALLOWED_LANGUAGES for language in find(job.row.submission)]

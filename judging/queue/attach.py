@@ -1,4 +1,4 @@
-"""attach: a runner leaves a file on its delivery, or on itself."""
+"""Attach a runner's uploaded files, such as a log, to its lease or to the runner itself."""
 
 from collections.abc import Sequence
 from uuid import UUID
@@ -18,9 +18,10 @@ ROLE_LENGTH = 128
 
 
 def attach(job: UUID, *, token: UUID | None, runner: UUID, file: UUID | None, name: str) -> None:
-    """Attach the caller's own unattached upload to its current delivery under a role.
+    """Attach a file that this runner has uploaded to its lease.
 
-    Raises what the gate raises, then AttemptFileDuplicate, then FileMissing; the last two keep the delivery heard.
+    `name` is the file's role, such as "log". Raises the refusals of `require_holder`. Then raises
+    AttemptFileDuplicate or FileMissing, but still marks the lease as heard.
     """
     refusal: AttemptFileDuplicate | FileMissing | None = None
     with lock_by_lease(job, "attach", token=token, runner=runner) as locked:
@@ -35,9 +36,10 @@ def attach(job: UUID, *, token: UUID | None, runner: UUID, file: UUID | None, na
 
 
 def attach_stored(job: UUID, uploads: Sequence[tuple[str, StoredFile]], *, token: UUID | None, runner: UUID) -> None:
-    """Attach all these (role, file) pairs, or none. Raises what the gate raises, then AttemptFileDuplicate.
+    """Attach all of these (role, file) pairs, or none.
 
-    This very request must have stored the files. No other knows their ids, so they need no lock.
+    The same request must have stored the files. No other request knows their ids, so they need no
+    lock. Raises the refusals of `require_holder`, then AttemptFileDuplicate.
     """
     with lock_by_lease(job, "attach", token=token, runner=runner) as locked:
         row = hear(locked, locked.require_holder(job, token=token, runner=runner))
@@ -51,7 +53,7 @@ def attach_stored(job: UUID, uploads: Sequence[tuple[str, StoredFile]], *, token
 
 
 def attach_held(locked: LockedThread, row: JobRow, *, file: UUID | None, name: str) -> None:
-    """Attach a file to the delivery that a held, gated job is on. Raises AttemptFileDuplicate, FileMissing."""
+    """Attach a file to the lease of a locked job. Raises AttemptFileDuplicate or FileMissing."""
     assert row.token is not None
     role = _role(name)
     if Attachment.objects.filter(delivery=row.token, name=role).exists():
@@ -61,7 +63,7 @@ def attach_held(locked: LockedThread, row: JobRow, *, file: UUID | None, name: s
 
 
 def attach_to_runner(runner: UUID, *, file: UUID | None, name: str) -> None:
-    """Attach the caller's upload to the runner itself, in place of what it had under that name."""
+    """Attach an upload to the runner itself. It replaces an earlier file of that name."""
     role = _role(name)
     with one_transaction():
         upload = _unattached(file, runner=runner)
@@ -76,7 +78,10 @@ def _role(name: str) -> str:
 
 
 def _unattached(file: UUID | None, *, runner: UUID | None) -> StoredFile:
-    """The runner's own upload that nothing refers to, locked so that neither a second attach nor the collector has it."""
+    """Return the runner's upload if it is not attached yet. Otherwise raise FileMissing.
+
+    The file is locked, so that it is neither attached twice nor collected as garbage meanwhile.
+    """
     if file is None:
         raise FileMissing
     upload = StoredFile.objects.select_for_update().filter(id=file, uploaded_by=runner).first()

@@ -1,4 +1,4 @@
-"""cancel: an operator ends an open job. The runner that holds it can no longer report."""
+"""Let an operator end an open job. Its runner can then no longer report."""
 
 from uuid import UUID
 
@@ -18,11 +18,11 @@ from runners.keys import new_id
 
 
 def cancel(job: UUID, *, by: str, reason: str) -> UUID | None:
-    """End a waiting or held job.
+    """Cancel a waiting or running job.
 
-    When it is a rejudge that had replaced a waiting attempt, return the new attempt that waits instead: the submission was
-    to be judged before somebody asked for the rejudge. Raises NotFound, and JobStateWrong when the job is finished, or its
-    outcome has arrived.
+    If the job is a rejudge that had replaced a waiting attempt, the submission must still be
+    judged. A new attempt is then opened, and its id is returned.
+    Raises NotFound, and JobStateWrong if the job is finished or its output has arrived.
     """
     with one_transaction():
         locked = lock_job(job)
@@ -39,12 +39,13 @@ def cancel(job: UUID, *, by: str, reason: str) -> UUID | None:
 
 
 def _put_back(locked: LockedThread, job: UUID, *, by: str) -> UUID | None:
-    """Open an attempt in the place of the one that this job had replaced, if there was one.
+    """Reopen the attempt that this job had replaced, if there was one. Return the new job's id.
 
-    Where one rejudge had replaced another, it is what waited before the first of them: the new attempt replaced nothing, so
-    cancelling it ends the submission's judging. An attempt that was carried over is the job that it replaced, and no rejudge.
+    If several rejudges replaced each other, reopen the attempt that waited before the first of
+    them. The new attempt replaces nothing, so cancelling it ends the judging. An attempt that was
+    only carried over to a newer version does not count as a rejudge.
     """
-    # Discard would have ended a job of its rejudging, had that still waited.
+    # Leave out jobs of discarded rejudgings. Discarding would have cancelled them.
     discarded = (RejudgingState.CANCELLING, RejudgingState.CANCELLED)
     unwanted = RejudgingItem.objects.filter(job=OuterRef("id"), rejudging__state__in=discarded)
     wanted = Job.objects.filter(~Exists(unwanted), thread=locked.thread.id)
@@ -56,12 +57,20 @@ def _put_back(locked: LockedThread, job: UUID, *, by: str) -> UUID | None:
     if replaced is None:
         return None
     submission = Submission.objects.get(id=replaced.submission_id)
-    again, attempt, priority = new_id(), submission.attempts + 1, Priority(replaced.priority)
-    reason = "the rejudge that had replaced a waiting attempt was cancelled"
-    open_job(locked, submission, job=again, attempt=attempt, urgent=replaced.urgent, actor=by, reason=reason, priority=priority)
+    again = new_id()
+    open_job(
+        locked,
+        submission,
+        job=again,
+        attempt=submission.attempts + 1,
+        urgent=replaced.urgent,
+        actor=by,
+        reason="the rejudge that had replaced a waiting attempt was cancelled",
+        priority=Priority(replaced.priority),
+    )
     counting = counting_attempt(submission.id)
     if counting and counting.verdict:
-        # It keeps the hold, unless it must bring the first verdict.
+        # The new attempt's result stays on hold too, unless it brings the first verdict.
         item = RejudgingItem.objects.filter(job=replaced.id)
         item.exclude(rejudging__state=RejudgingState.APPLIED).update(job=again)
     return again

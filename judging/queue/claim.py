@@ -152,7 +152,7 @@ def claim_on(runner: UUID, terms: Terms) -> ClaimedJob | Nothing:
 def _pick_and_lock(runner: UUID, terms: Terms) -> tuple[LockedThread | None, Pick]:
     """Return the thread that `pick.sql` has locked, if any, and that function's answer."""
     connected_within = str(settings.LIMITS.connected_within)
-    values = [runner, connected_within, terms.last_class, list(terms.passed_over)]
+    values: list[Any] = [runner, connected_within, terms.last_class, list(terms.passed_over)]
     with prepared_cursor() as cursor:
         cursor.execute(_PICK_AND_LOCK, values)
         rows: list[tuple[Any, ...]] = cursor.fetchall()

@@ -1,7 +1,7 @@
-"""Withdraw submissions: what is deleted cannot be undone by a late runner.
+"""Withdraw submissions, so that even a late report cannot bring them back.
 
-The mark on a submission and the end of its open jobs are one step under its thread's lock, so every later write of their
-deliveries meets a lease that is gone. A wide delete may be said again after a crash.
+One transaction marks a submission as deleted and ends its open jobs, so their leases become stale.
+Withdrawing many submissions can be repeated after a crash.
 """
 
 from collections.abc import Callable, Iterable
@@ -52,17 +52,21 @@ def delete_work_of(
     forget_keys: bool = False,
     lock_out: Callable[[], object] | None = None,
 ) -> int:
-    """Withdraw every submission of these participants and in these lanes; return how many this call withdrew.
+    """Withdraw all submissions of these authors and in these lanes.
 
-    Most of them go one by one, while new ones may arrive. What is left then goes in one transaction, which begins with
-    `lock_out`: it must wait for submissions under way and keep new ones waiting, so that nothing accepted meanwhile survives.
+    Return how many this call withdrew. Most are withdrawn one by one, while new ones can still
+    arrive. One last transaction withdraws the rest. It first calls `lock_out`, which must wait for
+    submissions under way and block new ones.
     """
     live = Submission.objects.filter(deleted_at=None)
-    found = (live.filter(author__in=list(authors)) | live.filter(lane__in=list(lanes))).order_by("id").values_list("id", flat=True)
+    chosen = live.filter(author__in=list(authors)) | live.filter(lane__in=list(lanes))
+    found = chosen.order_by("id").values_list("id", flat=True)
     with one_read():
         ids = list(found)
     withdrawn = sum(delete_submission(submission, by=by, reason=reason, forget_keys=forget_keys) for submission in ids)
     with signed(by), one_transaction():
         if lock_out is not None:
             lock_out()
-        return withdrawn + sum(_delete(left, by=by, reason=storable(reason), forget_keys=forget_keys) for left in list(found.all()))
+        for left in list(found.all()):
+            withdrawn += _delete(left, by=by, reason=storable(reason), forget_keys=forget_keys)
+    return withdrawn

@@ -1,4 +1,4 @@
-"""Exclude a submission from the results, or count it again. It is judged, shown and rejudged either way, and no job changes."""
+"""Exclude a submission from the results, or count it again. It is still judged and shown."""
 
 from uuid import UUID
 
@@ -15,12 +15,15 @@ class ExclusionUnchanged(Refusal, code="submission.exclusion.unchanged"):
 
 
 def exclude(submission: UUID, *, by: str, reason: str) -> None:
-    """Exclude a submission: it does not count. Raises NotFound for an unknown or withdrawn one, ExclusionUnchanged."""
+    """Stop counting a submission.
+
+    Raises ExclusionUnchanged, and NotFound if it is unknown or withdrawn.
+    """
     _set(submission, RecordType.EXCLUDED, by=by, reason=storable(reason))
 
 
 def include(submission: UUID, *, by: str, reason: str) -> None:
-    """Count an excluded submission again. Raises NotFound for an unknown or withdrawn one, ExclusionUnchanged."""
+    """Count an excluded submission again. Raises the same refusals as `exclude`."""
     _set(submission, RecordType.INCLUDED, by=by, reason=storable(reason))
 
 
@@ -33,7 +36,10 @@ def _set(submission: UUID, kind: RecordType, *, by: str, reason: str) -> None:
     excluded = kind is RecordType.EXCLUDED
     with one_transaction():
         locked = lock_thread(thread)
-        written = {"excluded_at": locked.at, "excluded_reason": reason} if excluded else {"excluded_at": None, "excluded_reason": ""}
+        written = {
+            "excluded_at": locked.at if excluded else None,
+            "excluded_reason": reason if excluded else "",
+        }
         if not live.filter(excluded_at__isnull=excluded).update(**written):
             raise _unchanged(excluded=excluded) if live.exists() else NotFound
         locked.record_for_submission(submission, kind, actor=by, reason=reason)

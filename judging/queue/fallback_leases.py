@@ -1,4 +1,4 @@
-"""A fallback's failure never ends a job. Each verb that would end one for its runner's failure asks here first."""
+"""Requeue a job that failed on a fallback's runner. Such a failure never ends the job."""
 
 from django.conf import settings
 
@@ -10,11 +10,11 @@ from judging.text import cut
 
 
 def return_from_fallback(locked: LockedThread, row: JobRow, *, actor: str, reason: str) -> JobRow:
-    """Send back a job that a fallback holds, where the same event would end the job in its own pool.
+    """Requeue a fallback's job after an event that would end the job in its own pool.
 
-    This does not count against the runner, since a team's program may be the cause.
+    The runner is not blamed, because a team's program may be the cause.
     """
     reason = cut(FOR_OWN_RUNNERS + reason, settings.LIMITS.reason_bytes)
-    # The ledger lets only the holder report a failure. The server returns a job as an operator does.
+    # The ledger allows only the holder to report a failure, so the server uses an operator's cause.
     cause = Cause.INFRASTRUCTURE if actor == f"runner:{row.runner}" else Cause.OPERATOR
     return locked.end_lease(row.id, RecordType.REQUEUED, actor=actor, cause=cause, reason=reason)

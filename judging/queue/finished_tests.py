@@ -1,6 +1,7 @@
-"""The number of tests that are done of a held job. Only pages and alerts use it, so the ledger does not know it.
+"""Note how many tests of a running job are done.
 
-The number stands on the delivery. What a lost machine still says is therefore never taken for the progress of the next one.
+Only pages and alerts use this, so it is not in the ledger. The number is stored with the lease. So
+a late call of a lost runner is never mistaken for the next runner's progress.
 """
 
 import json
@@ -14,19 +15,20 @@ from django.db import connection
 from judging.models import Job
 from judging.transactions import one_read
 
-# One statement, because every busy runner calls this every two seconds.
-# The right side of || wins: a test that is told again keeps its first result and time.
+# This is one statement, because every busy runner calls it every two seconds.
+# In a concatenation of objects the right side wins, so a test that is sent twice keeps its first
+# result and time.
 # Without new runs the aggregate is NULL, so the column stays as it is.
 _NOTE = """
 UPDATE judging_delivery d SET
     tests_done = greatest(d.tests_done, %(done)s),
     tests = CASE WHEN d.tests_done >= %(done)s THEN d.tests ELSE %(tests)s END,
-    tested_at = CASE WHEN %(done)s > coalesce(d.tests_done, 0) OR told.runs || coalesce(d.runs, '{}') <> coalesce(d.runs, '{}')
+    tested_at = CASE WHEN %(done)s > coalesce(d.tests_done, 0) OR sent.runs || coalesce(d.runs, '{}') <> coalesce(d.runs, '{}')
         THEN judge_now() ELSE d.tested_at END,
-    runs = coalesce(told.runs || coalesce(d.runs, '{}'), d.runs)
+    runs = coalesce(sent.runs || coalesce(d.runs, '{}'), d.runs)
 FROM judging_job j, (
     SELECT jsonb_object_agg(key, value || to_jsonb(moment)) AS runs FROM jsonb_each(%(runs)s::jsonb), judge_now() moment
-) told
+) sent
 WHERE d.token = %(token)s AND d.ended_at IS NULL
     AND j.id = %(job)s AND j.token = d.token AND j.runner_id = %(runner)s AND j.state = 'running' AND j.outcome IS NULL
 RETURNING j.heard
@@ -34,7 +36,7 @@ RETURNING j.heard
 
 
 class Run(NamedTuple):
-    """The result of one test, told while the job is held."""
+    """The result of one test, which a runner sends before its report."""
 
     no: int
     status: str
@@ -42,12 +44,20 @@ class Run(NamedTuple):
 
 
 def note_tests(job: UUID, *, token: UUID | None, runner: UUID, done: int, tests: int, runs: Sequence[Run] = ()) -> bool:
-    """Note how far the holder is. Return False if `progress` has to be called: it refuses others, and marks a new delivery as heard.
+    """Note a runner's progress. Return False if the caller must also call `progress`.
 
-    No thread is locked, so no claim waits for this. Calls can overtake each other: the number only grows.
+    That is the case if the lease is not valid, or is not yet marked as heard. No thread is locked,
+    so no claim waits for this. Calls can overtake each other, so the number only grows.
     """
-    told = json.dumps({run.no: [run.status, run.time_ms] for run in runs})
-    values: dict[str, Any] = {"job": job, "token": token, "runner": runner, "done": done, "tests": tests, "runs": told}
+    sent = json.dumps({run.no: [run.status, run.time_ms] for run in runs})
+    values: dict[str, Any] = {
+        "job": job,
+        "token": token,
+        "runner": runner,
+        "done": done,
+        "tests": tests,
+        "runs": sent,
+    }
     with one_read(), connection.cursor() as cursor:
         cursor.execute(_NOTE, values)
         held = cursor.fetchone()
@@ -55,14 +65,17 @@ def note_tests(job: UUID, *, token: UUID | None, runner: UUID, done: int, tests:
 
 
 def stored_runs(column: Mapping[str, Any] | None) -> Iterator[tuple[Run, datetime]]:
-    """Yield the `runs` of a delivery, each with the time at which it arrived."""
+    """Yield the `runs` of a lease, each with the time at which it arrived."""
     for number, (status, time_ms, at) in (column or {}).items():
         yield Run(int(number), status, time_ms), datetime.fromisoformat(at)
 
 
 def at_test(job: Job) -> tuple[int, int] | None:
-    """Return the number of the test that a held job is at, and of all tests; None if its runner has not told."""
-    held = next((delivery for delivery in job.delivery_set.all() if delivery.token == job.token), None)
+    """Return the number of the test that a job is at, and the number of all tests.
+
+    Return None if unknown.
+    """
+    held = next((lease for lease in job.delivery_set.all() if lease.token == job.token), None)
     if held is None or held.tests_done is None or not held.tests:
         return None
     return min(held.tests_done + 1, held.tests), held.tests

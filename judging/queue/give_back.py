@@ -1,4 +1,4 @@
-"""give_back: an operator returns a held job to the queue, fencing off its holder."""
+"""Let an operator take a job from its runner, and return it to the queue."""
 
 from uuid import UUID
 
@@ -10,9 +10,9 @@ from judging.transactions import one_transaction
 
 
 def give_back(job: UUID, *, by: str, reason: str) -> None:
-    """Take a running job from its holder; the delivery stays counted, and this never fails the job.
+    """Requeue a running job. Its lease counts as a try, but this never fails the job.
 
-    Raises NotFound, and JobStateWrong when no runner holds it.
+    Raises NotFound, and JobStateWrong if no runner holds the job.
     """
     with one_transaction():
         locked = lock_job(job)

@@ -1,6 +1,7 @@
-"""give_way: the holder of a long job of the jury's asks for more urgent work, which it judges before it goes on.
+"""Let a runner pause a long job of the jury's, and judge a more urgent job meanwhile.
 
-It keeps the long job and its lease, so no work is lost. A runner that never asks keeps its job as always.
+The runner keeps the long job and its lease, so no work is lost. A runner that never asks for this
+simply finishes its job.
 """
 
 from datetime import timedelta
@@ -18,7 +19,7 @@ from judging.transactions import one_read
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 
 TURN_SECONDS = 60
-"""A job that generates tests for waiting submissions lets others of their class pass for so long. Then it has a turn itself."""
+"""A job that generates tests for waiting submissions lets equally urgent jobs pass for this long."""
 
 
 def give_way(
@@ -29,9 +30,10 @@ def give_way(
     lease_seconds: float | None = None,
     paused_seconds: float = 0,
 ) -> ClaimedJob | Nothing:
-    """Lease the job that a claim would get, if the held `job` lets it pass. The holder has not worked on `job` for `paused_seconds`.
+    """Lease the runner's next job, if that is urgent enough to interrupt the held `job`.
 
-    A caller that does not hold the job gets nothing. Raises RunnerNotApproved.
+    `paused_seconds` says how long `job` has been paused already. A runner that does not hold `job`
+    gets nothing. Raises RunnerNotApproved.
     """
     with one_read():
         of_caller = Job.objects.filter(id=job, token=token, runner=runner, state=JobState.RUNNING)
@@ -39,27 +41,33 @@ def give_way(
         if held is None or not gives_way(held.lane.problem_type, held.priority) or _is_short_of_time(held):
             return Nothing.WANT_OF_WORK
         takes_turns = held.priority != Priority.JURY and paused_seconds < TURN_SECONDS
-        # Urgent work that waits for the tests must not stop the running contests either.
+        # Even if urgent work waits for the tests, running contests get their turn.
         last_class = max(held.priority, Priority.CONTEST) if takes_turns else held.priority - 1
         long_jobs = _waiting_to_generate()
     limits = settings.LIMITS
     granted = granted_lease(lease_seconds, default=limits.lease, limits=limits)
-    answer = claim_on(runner, Terms(int(granted.total_seconds()), channel=False, last_class=last_class, passed_over=long_jobs))
+    seconds = int(granted.total_seconds())
+    terms = Terms(seconds, channel=False, last_class=last_class, passed_over=long_jobs)
+    answer = claim_on(runner, terms)
     if isinstance(answer, ClaimedJob):
         _note_pause(held, passing=answer)
     return answer
 
 
 def _note_pause(held: Job, *, passing: ClaimedJob) -> None:
-    """Count the pause as progress. Its moment tells `quiet_leases` which other lease this one waits for."""
+    """Count the pause as progress.
+
+    The alert for stalled jobs finds the passing job by this time.
+    """
     with one_read():
         LeaseToken.objects.filter(job=held.id, fence=held.fence, ended_at=None).update(tested_at=passing.row.claimed_at)
 
 
 def _is_short_of_time(job: Job) -> bool:
-    """On the channel the pauses count towards the hard limit.
+    """Return True if a job on the channel has no time to spare.
 
-    A job that meets it after a pause returns to the queue, and then gets all of its time.
+    Its pauses count towards its hard limit. If it reaches that limit after a pause, it is requeued.
+    Its later tries are never paused.
     """
     assert job.claimed_at is not None
     is_half_over = database_now() - job.claimed_at >= timedelta(seconds=job.timeout / 2)
@@ -67,9 +75,9 @@ def _is_short_of_time(job: Job) -> bool:
 
 
 def _waiting_to_generate() -> tuple[UUID, ...]:
-    """Return the jobs that must not pass: one long job never runs inside another.
+    """Return the waiting jobs that generate tests. One long job must not interrupt another.
 
-    The paused one could become urgent meanwhile, and no other runner could take it over.
+    The paused job could become urgent meanwhile, and no other runner could take it over.
     """
     generating = Job.objects.filter(lane__problem_type=GENERATING_TYPE, lane__active=True, state=JobState.QUEUED)
     return tuple(generating.values_list("id", flat=True))

@@ -1,4 +1,4 @@
-"""PURE: the named numbers that a result can carry."""
+"""Validate the named numbers that a result can carry. This module is pure."""
 
 import json
 import math
@@ -11,9 +11,10 @@ MOST_CHARACTERS = 64 * 1024
 
 
 def reported_metrics(written: str | None) -> tuple[str, str]:
-    """Return a report's member `metrics` as it is stored, and why it is not kept if it is not.
+    """Return a report's `metrics` as they are stored, and the reason if they are dropped instead.
 
-    It never fails the report: another maker's runner may send anything under this name.
+    Bad metrics never fail a report, because another maker's runner may send anything under this
+    name.
     """
     if written is None:
         return "", ""

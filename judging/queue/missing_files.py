@@ -1,6 +1,7 @@
-"""A job whose file a server cannot read waits aside, until the file is back or an operator gives the job up.
+"""Set a job aside while a server cannot read one of its files.
 
-The lease that met the fault notes it, and is not counted. judging/sql/needs.sql reads that note.
+The job waits until the file is back, or until an operator gives it up. The missing file is noted on
+the job's last lease, which does not count as a try. judging/sql/needs.sql reads that note.
 """
 
 import functools
@@ -25,7 +26,10 @@ from judging.transactions import one_read, one_transaction
 
 log = structlog.get_logger()
 SERVER_GONE = timedelta(minutes=1)
-"""A server tries its missing files every ten seconds. After it has not done so for this long, any other server decides."""
+"""A server retries its missing files every ten seconds.
+
+If it stops for this long, others take over.
+"""
 
 
 def misses() -> QuerySet[LeaseToken]:
@@ -34,9 +38,10 @@ def misses() -> QuerySet[LeaseToken]:
 
 
 def open_sent_file(file: StoredFile, *, job: UUID, runner: UUID) -> IO[bytes]:
-    """Return the checked content of a file of the held job's submission, which the caller closes.
+    """Open a file of a running job's submission, and check its digest. The caller closes it.
 
-    Raises StorageBusy while the storage is away, and NotFound after setting the job aside.
+    Raises StorageBusy while the storage is away. If only this file is missing, sets the job aside
+    and raises NotFound.
     """
     if content := open_checked(file.sha256):
         return content
@@ -46,7 +51,10 @@ def open_sent_file(file: StoredFile, *, job: UUID, runner: UUID) -> IO[bytes]:
 
 
 def open_package(file: StoredFile, *, runner: UUID) -> IO[bytes]:
-    """As `open_for_runner`. If it is missing, set the runner's jobs aside now: a server that has it may get their reports."""
+    """Open a package for a runner. If it is missing, set aside the runner's jobs that need it.
+
+    That cannot wait for their reports, which may reach another server that has the package.
+    """
     try:
         return open_for_runner(file)
     except StorageUnavailable:
@@ -61,7 +69,10 @@ def open_package(file: StoredFile, *, runner: UUID) -> IO[bytes]:
 def set_aside_if_missing(job: UUID, *, token: UUID | None, runner: UUID) -> bool:
     """Call this before a lease's failure is counted. Return True if a missing file explains it, and the job now waits."""
     held = Job.objects.filter(id=job, token=token, runner=runner)
-    needed = held.values("submission__files__file").union(held.values("version__package"), held.values("version__image__blobs__file"))
+    needed = held.values("submission__files__file").union(
+        held.values("version__package"),
+        held.values("version__image__blobs__file"),
+    )
     with one_read():
         files = list(StoredFile.objects.filter(id__in=needed))
     missing = next((file for file in files if not is_whole(file)), None)
@@ -82,9 +93,10 @@ def _set_aside(job: UUID, file: StoredFile, *, runner: UUID) -> bool:
 
 
 def resume_found() -> None:
-    """Let the jobs go on whose files this server can read.
+    """Release the waiting jobs whose files this server can read again.
 
-    The server that has missed a file decides, for as long as it works. Otherwise a job would go round while servers disagree.
+    Only the server that missed a file releases its job, as long as that server is working.
+    Otherwise a job would circle between servers that disagree.
     """
     own = Q(missed_by=this_server())
     with one_read():
@@ -109,7 +121,7 @@ def _resume(job: UUID) -> None:
 
 
 def give_up_missing(jobs: Iterable[UUID], *, by: str) -> int:
-    """End those of these jobs that still wait for a file, and return their number."""
+    """Fail those of these jobs that still wait for a file, and return their number."""
     ended = 0
     for job in jobs:
         with one_transaction():

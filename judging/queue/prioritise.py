@@ -1,4 +1,4 @@
-"""prioritise: an operator moves an open job to another class."""
+"""Let an operator change the priority of an open job."""
 
 from uuid import UUID
 
@@ -10,9 +10,9 @@ from judging.transactions import one_transaction
 
 
 def prioritise(job: UUID, priority: Priority, *, by: str, reason: str) -> None:
-    """Put an open job into another class; it keeps its place within its thread, which its age decides.
+    """Give an open job another priority. Its order within its thread does not change.
 
-    Raises NotFound, and JobStateWrong when the job is finished.
+    Raises NotFound, and JobStateWrong if the job is finished.
     """
     with one_transaction():
         locked = lock_job(job)

@@ -1,4 +1,9 @@
-"""End expired leases, and take back the jobs of revoked runners. `judging/startup.py` lists the reaper's other steps."""
+"""Take jobs back from runners that are gone: end expired leases, and the leases of revoked runners.
+
+These are two steps of the reaper, which `judging/startup.py` lists. Each first finds its jobs
+without a lock. It then locks their threads and checks again, because a runner may have renewed or
+reported meanwhile.
+"""
 
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -24,21 +29,14 @@ from runners.models import Runner, RunnerState
 
 log = structlog.get_logger()
 
-
-@dataclass(frozen=True, slots=True)
-class Ended:
-    """A hold that a sweep ended: the row before, the state it is left in, and whether its runner was gone."""
-
-    before: JobRow
-    left: JobState
-    orphaned: bool = False
-
-
 TOGETHER = 10
-"""A sweep locks this many threads at once: a runner's own call may have to wait until all of them are written."""
+"""The size of a batch. It is small, because a runner's call may have to wait for the whole batch."""
 REST = 0.2
-"""Its pause after each batch, as a multiple of the batch's time: ten thousand leases that expire together must not stop the claims."""
-_LAPSED = """
+"""The pause after a batch, as a share of its time, so that the reaper does not stall claims."""
+
+# The second condition finds runs on the channel that are over their hard limit.
+# The oldest deadline comes first, so that a reaper that dies halfway does not starve it.
+_EXPIRED = """
 SELECT id FROM judging_job
 WHERE judge_lease_expired(state, outcome, lease_until, claimed_at, granted)
     OR state = 'running' AND outcome IS NULL
@@ -47,43 +45,73 @@ ORDER BY lease_until
 """
 
 
+@dataclass(frozen=True, slots=True)
+class Ended:
+    """A lease that the reaper has ended: the job's row before, and its state afterwards."""
+
+    before: JobRow
+    left: JobState
+    orphaned: bool = False
+    """True if the lease ended because its runner is revoked or deleted."""
+
+
 EndLease = Callable[[LockedThread, UUID], Ended | None]
 
 
-def expire_running(locked: LockedThread, *, actor: str) -> JobState | None:
-    """End the lapsed lease of a held thread, if there is one; the state its job is left in, or None.
+def end_expired_leases() -> Swept:
+    """End every expired lease. Its job returns to the queue, or fails if that was its last try."""
+    return _end_in_batches(find_expired(), _end_if_expired)
 
-    Judged by the clock read after the lock: a renewal that came first has saved the lease.
-    """
+
+@one_read()
+def find_expired() -> list[UUID]:
+    """Return the running jobs that are past their deadline or their hard limit."""
+    grace_seconds = settings.LIMITS.hard_limit(0)
+    with connection.cursor() as cursor:
+        cursor.execute(_EXPIRED, [grace_seconds])
+        return [row[0] for row in cursor.fetchall()]
+
+
+def _end_if_expired(locked: LockedThread, job: UUID) -> Ended | None:
+    before = locked.jobs[job]
+    state = expire_running(locked, actor="reaper")
+    return None if state is None else Ended(before, state)
+
+
+def expire_running(locked: LockedThread, *, actor: str) -> JobState | None:
+    """End the thread's lease if it has expired. Return its job's new state, or None."""
     for row in list(locked.jobs.values()):
         if row.state is not JobState.RUNNING or row.outcome is not None:
             continue
-        if (ended := end_overdue(locked, row, actor=actor)) is not None:
+        if ended := end_overdue(locked, row, actor=actor):
             return ended.state
         if row.lease_until is not None and row.lease_until <= locked.at:
-            return expire(locked, row, actor=actor).state
+            return _expire(locked, row, actor=actor).state
     return None
 
 
-def expire(locked: LockedThread, row: JobRow, *, actor: str) -> JobRow:
-    """End a lapsed lease; the row it leaves."""
+def _expire(locked: LockedThread, row: JobRow, *, actor: str) -> JobRow:
+    """Apply the rule `expired` of judging/rules/transitions.py, and return the job's new row."""
     return locked.end_lease(row.id, RecordType.EXPIRED, actor=actor, free=settings.LIMITS.free_refunds)
 
 
 def end_overdue(locked: LockedThread, row: JobRow, *, actor: str) -> JobRow | None:
-    """End a held run that is over its hard limit: cancelled, or lost when contact was lost before; None when it is not."""
+    """End a run on the channel that is over its hard limit. Return the job's new row, or None.
+
+    The run is cancelled. But if contact was lost before the limit, its lease only expires.
+    """
     match overdue(row, locked.at, limits=settings.LIMITS):
         case Overdue.LOST:
-            return expire(locked, row, actor=actor)
+            return _expire(locked, row, actor=actor)
         case Overdue.LIMIT:
             return cancel_over_limit(locked, row, actor=actor)
     return None
 
 
 def cancel_over_limit(locked: LockedThread, row: JobRow, *, actor: str) -> JobRow:
-    """Cancel a held run with its hard limit as the reason. One that gave way, or that a fallback holds, returns to the queue."""
+    """Cancel a job for its hard limit. If it gave way or ran on a fallback, requeue it instead."""
     if _gave_way(row):
-        # As when an operator returns it: that never fails the job.
+        # The cause OPERATOR never fails a job, even on its last try.
         return locked.end_lease(row.id, RecordType.REQUEUED, actor=actor, cause=Cause.OPERATOR, reason=OUT_OF_TIME)
     limit = settings.LIMITS.hard_limit(row.timeout)
     reason = f"{OVER_LIMIT} of {limit} seconds"
@@ -93,46 +121,49 @@ def cancel_over_limit(locked: LockedThread, row: JobRow, *, actor: str) -> JobRo
 
 
 def _gave_way(row: JobRow) -> bool:
-    """Return True if the holder has claimed another job during this one's first delivery."""
-    if row.deliveries > 1 or not gives_way(Lane.objects.get(id=row.lane).problem_type, row.priority):
+    """Return True if the runner has claimed another job during this job's first try."""
+    if row.deliveries > 1:
+        return False
+    problem_type = Lane.objects.get(id=row.lane).problem_type
+    if not gives_way(problem_type, row.priority):
         return False
     return LeaseToken.objects.filter(runner=row.runner, claimed_at__gt=row.claimed_at).exists()
 
 
-def end_expired_leases() -> Swept:
-    return _end_in_batches(_find_lapsed(), _end_lapsed)
-
-
 def take_back_orphans() -> Swept:
-    return _end_in_batches(_find_orphans(), _take_back)
-
-
-@one_read()
-def _find_lapsed() -> list[UUID]:
-    """Jobs past their deadline or their hard limit, longest wait first: a reaper that dies halfway must not starve the oldest."""
-    with connection.cursor() as cursor:
-        cursor.execute(_LAPSED, [settings.LIMITS.hard_limit(0)])
-        return [row[0] for row in cursor.fetchall()]
+    """Requeue the jobs of revoked or deleted runners, which a crash can leave behind."""
+    return _end_in_batches(_find_orphans(), _end_if_orphaned)
 
 
 @one_read()
 def _find_orphans() -> list[UUID]:
-    """Jobs whose runner is revoked or gone: what a revocation that died halfway left behind."""
     approved = Runner.objects.filter(state=RunnerState.APPROVED).values("id")
-    return list(Job.objects.filter(state=JobState.RUNNING).exclude(runner__in=approved).values_list("id", flat=True))
+    orphans = Job.objects.filter(state=JobState.RUNNING).exclude(runner__in=approved)
+    return list(orphans.values_list("id", flat=True))
+
+
+def _end_if_orphaned(locked: LockedThread, job: UUID) -> Ended | None:
+    row = locked.jobs[job]
+    if row.runner is None or row.outcome is not None:
+        return None
+    if Runner.objects.filter(id=row.runner, state=RunnerState.APPROVED).exists():
+        return None
+    returned = locked.end_lease(job, RecordType.REQUEUED, actor="reaper", cause=Cause.REVOKED)
+    return Ended(row, returned.state, orphaned=True)
 
 
 def _end_in_batches(jobs: Sequence[UUID], end_lease: EndLease) -> Swept:
-    """So many at a time, in one transaction; of a batch that fails each alone, so that a bad row keeps no other back.
+    """End leases in batches.
 
-    Raises StorageUnavailable when the database is gone: the next sweep goes on from what is left.
+    If a batch fails, retry its jobs one by one, so that one bad row does not block the others.
+    Raises StorageUnavailable if the database is gone. The next run then does the rest.
     """
     swept = Swept()
     for batch in batches(jobs):
         began = time.perf_counter()
         try:
             ended = _end_batch(batch, end_lease)
-        except Exception:  # each item is tried by itself below, and logs its own failure
+        except Exception:  # The retry logs the error, with the job that causes it.
             require_database()
             for job in batch:
                 _retry_alone(swept, job, end_lease)
@@ -143,33 +174,21 @@ def _end_in_batches(jobs: Sequence[UUID], end_lease: EndLease) -> Swept:
 
 
 def batches(jobs: Sequence[UUID]) -> Iterator[Sequence[UUID]]:
-    """The jobs in their order, TOGETHER at a time."""
-    return (jobs[place : place + TOGETHER] for place in range(0, len(jobs), TOGETHER))
+    """Split the jobs into batches, keeping their order."""
+    return (jobs[start : start + TOGETHER] for start in range(0, len(jobs), TOGETHER))
 
 
 def _end_batch(jobs: Sequence[UUID], end_lease: EndLease) -> list[Ended]:
-    """Expire the overdue leases among these, all of them or none."""
+    """End these jobs' leases in one transaction. Locked threads are left for the next run."""
     with one_transaction():
         locked = lock_free_jobs(jobs)
-        ended = [end for job, thread in locked if (end := end_lease(thread, job)) is not None]
+        ended = [end_lease(thread, job) for job, thread in locked]
         write_all([thread for _, thread in locked])
-    return ended
-
-
-def _count(swept: Swept, ended: Iterable[Ended]) -> None:
-    """Count what is committed, and log it."""
-    for one in ended:
-        if one.orphaned:
-            swept.orphaned += 1
-            continue
-        swept.lapsed += 1
-        swept.given_up += one.left is JobState.FAILED
-        swept.returned += one.left is JobState.QUEUED
-        log.info("lease_expired", job=str(one.before.id), runner=str(one.before.runner), left=str(one.left))
+    return [lease for lease in ended if lease is not None]
 
 
 def _retry_alone(swept: Swept, job: UUID, end_lease: EndLease) -> None:
-    """A bad row is logged and left."""
+    """End one job's lease. If that fails, log the error and go on."""
     try:
         _count(swept, _end_batch([job], end_lease))
     except Exception as error:
@@ -178,15 +197,14 @@ def _retry_alone(swept: Swept, job: UUID, end_lease: EndLease) -> None:
         note_failure(error)
 
 
-def _end_lapsed(locked: LockedThread, job: UUID) -> Ended | None:
-    before = locked.jobs[job]
-    state = expire_running(locked, actor="reaper")
-    return None if state is None else Ended(before, state)
-
-
-def _take_back(locked: LockedThread, job: UUID) -> Ended | None:
-    row = locked.jobs[job]
-    if row.runner is None or row.outcome is not None or Runner.objects.filter(id=row.runner, state=RunnerState.APPROVED).exists():
-        return None
-    returned = locked.end_lease(job, RecordType.REQUEUED, actor="reaper", cause=Cause.REVOKED)
-    return Ended(row, returned.state, orphaned=True)
+def _count(swept: Swept, ended: Iterable[Ended]) -> None:
+    """Count and log the leases whose end is committed."""
+    for lease in ended:
+        if lease.orphaned:
+            swept.orphaned += 1
+            continue
+        swept.lapsed += 1
+        swept.given_up += lease.left is JobState.FAILED
+        swept.returned += lease.left is JobState.QUEUED
+        job = lease.before
+        log.info("lease_expired", job=str(job.id), runner=str(job.runner), left=str(lease.left))

@@ -1,4 +1,8 @@
-"""Record the refused calls of runners, so that "machine B says it had Accepted at 11:02" can be answered."""
+"""Lock a job for a call under a lease, and record the call in the ledger if its lease is refused.
+
+The record lets the jury answer a question such as "runner B says that it reported Accepted at
+11:02".
+"""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -15,34 +19,35 @@ from judging.transactions import one_read, one_transaction
 
 log = structlog.get_logger()
 MOST_PER_LEASE = 5
-"""The ledger keeps this many refusals for each lease and runner, so that the number of leases bounds what a runner can write."""
+"""The ledger keeps this many refusals for each lease and runner, so that a runner cannot flood it."""
 
 
 @contextmanager
-def lock_by_lease(job: UUID, asked: str, *, token: UUID | None, runner: UUID, **said: Scalar) -> Iterator[LockedThread]:
-    """One transaction on a job's locked thread, for a call that names a lease.
+def lock_by_lease(job: UUID, asked: str, *, token: UUID | None, runner: UUID, **details: Scalar) -> Iterator[LockedThread]:
+    """Open a transaction and lock a job's thread, for a runner's call that names a lease.
 
-    When it ends in a stale or foreign lease, what was `asked` and `said` goes on record after it was rolled back,
-    and the refusal goes on to the caller. Raises what lock_job raises.
+    If the block raises LeaseStale or LeaseForeign, it is rolled back. The refusal is then recorded,
+    with the call's name (`asked`) and its `details`, and raised again. Raises NotFound.
     """
     try:
         with one_transaction():
             yield lock_job(job)
     except (LeaseStale, LeaseForeign) as refusal:
         if token is not None:
-            _put_on_record(job, token, f"runner:{runner}", said | {"asked": asked, "why": refusal.code})
+            data = {**details, "asked": asked, "why": refusal.code}
+            _put_on_record(job, token, f"runner:{runner}", data)
         raise
 
 
 def _put_on_record(job: UUID, token: UUID, actor: str, data: dict[str, Scalar]) -> None:
-    """Write the record in a transaction of its own; the caller gets its refusal even if this fails."""
+    """Record a refusal in a transaction of its own. A failure is only logged."""
     try:
-        if not _is_news(job, token, actor):
+        if not _is_worth_recording(job, token, actor):
             return
         with one_transaction():
             locked = lock_job(job)
-            # Asked again under the lock: a runner that calls many times at once is kept to the same number.
-            if _is_news(job, token, actor):
+            # Check again under the lock, or simultaneous calls could exceed the limit.
+            if _is_worth_recording(job, token, actor):
                 locked.move(job, RecordType.REFUSED, actor=actor, token=str(token), **data)
                 locked.write()
     except Refusal as refusal:
@@ -50,10 +55,12 @@ def _put_on_record(job: UUID, token: UUID, actor: str, data: dict[str, Scalar]) 
 
 
 @one_read()
-def _is_news(job: UUID, token: UUID, actor: str) -> bool:
-    """Return whether this lease was ever handed out for this job, and has room for one more refusal of this runner.
+def _is_worth_recording(job: UUID, token: UUID, actor: str) -> bool:
+    """Return True if this token was issued for this job, and the runner has not reached its limit.
 
-    A token that was never issued proves nothing, and recording it would let a runner write without end.
+    A token that was never issued proves nothing, and recording it would let a runner write without
+    end.
     """
-    told = LedgerRecord.objects.filter(job=job, type=RecordType.REFUSED, actor=actor, data__token=str(token))
-    return LeaseToken.objects.filter(token=token, job=job).exists() and told[:MOST_PER_LEASE].count() < MOST_PER_LEASE
+    recorded = LedgerRecord.objects.filter(job=job, type=RecordType.REFUSED, actor=actor, data__token=str(token))
+    was_issued = LeaseToken.objects.filter(token=token, job=job).exists()
+    return was_issued and recorded[:MOST_PER_LEASE].count() < MOST_PER_LEASE

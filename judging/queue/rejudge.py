@@ -1,4 +1,4 @@
-"""rejudge: a new attempt at a submission. Never interrupts a job that a runner holds."""
+"""Open a new attempt at a submission. This never interrupts a running job."""
 
 from uuid import UUID
 
@@ -14,9 +14,9 @@ from runners.keys import new_id
 
 
 def rejudge(submission: UUID, *, by: str, reason: str, urgent: bool = False, priority: Priority | None = None) -> UUID:
-    """Open the next attempt and answer its job's id; a waiting sibling is superseded by it.
+    """Open the next attempt, and return its job's id. It replaces an attempt that is still waiting.
 
-    `urgent` puts it before everything else; `priority` is its class otherwise, None: that of rejudges.
+    An `urgent` job goes before all others. Otherwise `priority` applies, whose default is REJUDGE.
     Raises NotFound for an unknown or deleted submission, and for a team's run.
     """
     with one_transaction():
@@ -25,11 +25,21 @@ def rejudge(submission: UUID, *, by: str, reason: str, urgent: bool = False, pri
         if thread is None:
             raise NotFound
         locked = lock_thread(thread)
-        # After the lock: the transaction that locked it may have deleted the submission, or drawn the next number.
+        # Read again. While we waited for the lock, the submission may have been deleted or
+        # rejudged.
         row = Submission.objects.filter(id=submission, deleted_at=None).first()
         if row is None:
             raise NotFound
         job = new_id()
-        open_job(locked, row, job=job, attempt=row.attempts + 1, urgent=urgent, actor=by, reason=storable(reason), priority=priority)
+        open_job(
+            locked,
+            row,
+            job=job,
+            attempt=row.attempts + 1,
+            urgent=urgent,
+            actor=by,
+            reason=storable(reason),
+            priority=priority,
+        )
         locked.write()
     return job

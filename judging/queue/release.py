@@ -1,4 +1,4 @@
-"""release: the holder stops and gives the job back; the first ones are free (`free_releases`)."""
+"""Take a job back from a runner that is stopping."""
 
 from uuid import UUID
 
@@ -10,16 +10,19 @@ from runners.models import Runner
 
 
 def release(job: UUID, *, token: UUID | None, runner: UUID) -> None:
-    """Return a held job to the queue at once, or fail it when releases and deliveries are used up.
+    """Return a job to the queue.
 
-    Raises what the gate raises.
+    After `free_releases` times this counts as a try, so it can fail the job. Raises the refusals of
+    `require_holder`.
     """
     actor = f"runner:{runner}"
     with lock_by_lease(job, "release", token=token, runner=runner) as locked:
         row = locked.require_holder(job, token=token, runner=runner)
         free = settings.LIMITS.free_releases
         if Runner.objects.filter(id=runner, withdrawn__contains=[str(row.version)]).exists():
-            # It does not get the job again, so this cannot loop. Each runner of a pool may have to find a lost package by itself.
+            # This runner has withdrawn from the problem's version, so it cannot get the job again.
+            # Its release is free, because every runner of a pool may need to discover a lost
+            # package.
             free = max(free, row.releases + 1)
         locked.end_lease(job, RecordType.RELEASED, actor=actor, free=free)
         locked.write()

@@ -1,4 +1,4 @@
-"""renew and progress: the holder keeps its lease, and a forwarding runner names its outside id."""
+"""Extend a lease. A runner does that with `renew`, or as a part of `progress`."""
 
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -25,9 +25,9 @@ class Lease:
 
 
 def renew(job: UUID, *, token: UUID | None, runner: UUID, lease_seconds: float | None = None) -> Lease:
-    """Extend a held lease to now + the clamped length, or leave a later deadline as it is.
+    """Extend a lease to `lease_seconds` from now. A deadline that is later already stays as it is.
 
-    Without a length: the one this delivery was granted. Raises what the gate raises.
+    The default is the length that the claim was granted. Raises the refusals of `require_holder`.
     """
     with lock_by_lease(job, "renew", token=token, runner=runner) as locked:
         row = locked.require_holder(job, token=token, runner=runner)
@@ -38,15 +38,18 @@ def renew(job: UUID, *, token: UUID | None, runner: UUID, lease_seconds: float |
 
 
 def extend(locked: LockedThread, row: JobRow, *, lease_seconds: float | None) -> JobRow:
-    """Move the deadline of a gated job out, or only mark its delivery heard; no record when neither is news."""
+    """Extend the lease of a locked job.
+
+    If its deadline is later already, only mark the lease as heard.
+    """
     limits = settings.LIMITS
     granted = timedelta(seconds=row.granted or 0)
     length = granted_lease(lease_seconds, default=granted, limits=limits)
     if row.lease_until is None or row.claimed_at is None:
         return hear(locked, row)
     until = locked.at + length
-    # On the channel a run is cancelled after its problem's time, which begins with the run. A runner that polls and answers keeps
-    # its job: another would take as long. The dashboard names it.
+    # Only the channel has a hard limit. A runner over REST keeps its job for as long as it renews,
+    # because another runner would take just as long. Health shows such jobs.
     limit = limits.hard_limit(row.timeout) if row.channel else None
     if limit is not None:
         until = min(until, row.claimed_at + timedelta(seconds=limit))
@@ -57,7 +60,10 @@ def extend(locked: LockedThread, row: JobRow, *, lease_seconds: float | None) ->
 
 
 def hear(locked: LockedThread, row: JobRow) -> JobRow:
-    """Mark the delivery of a gated job heard, once: from then on losing it counts."""
+    """Note that the runner has responded under its lease.
+
+    From then on, the lease counts as a try.
+    """
     if row.heard:
         return row
     return locked.move(row.id, RecordType.HEARD, actor=f"runner:{row.runner}", token=str(row.token))
@@ -67,16 +73,17 @@ OUTSIDE_ID_LENGTH = 200
 
 
 def progress(job: UUID, *, token: UUID | None, runner: UUID, outside_id: str | None = None) -> None:
-    """As renew, by the lease this delivery was granted: more generous than the contract.
+    """Extend a lease by the length that its claim was granted, and note the job's id at an outside judge.
 
-    With `outside_id` the job is admitted from here on: a later delivery is told that id and must resume it, not
-    hand the work over again. Raises what the gate raises, MalformedRequest, and JobAdmitted when
-    the job is admitted under another id already; the lease is extended all the same.
+    A later runner is told that id, and must resume the job there instead of submitting it again.
+    Raises the refusals of `require_holder`, and MalformedRequest. Raises JobAdmitted if the job has
+    another outside id already, but extends the lease even then.
     """
     outside = None if outside_id is None else _outside(outside_id)
     admitted = True
     with lock_by_lease(job, "progress", token=token, runner=runner) as locked:
-        row = extend(locked, locked.require_holder(job, token=token, runner=runner), lease_seconds=None)
+        row = locked.require_holder(job, token=token, runner=runner)
+        row = extend(locked, row, lease_seconds=None)
         if outside is not None:
             admitted = _admit(locked, row, outside)
         locked.write()
@@ -92,7 +99,7 @@ def _outside(text: str) -> str:
 
 
 def _admit(locked: LockedThread, row: JobRow, outside: str) -> bool:
-    """Return whether the job is admitted under this id now: once and for all, or the work would be handed over twice."""
+    """Store the job's outside id if it has none. Return False if it has a different one."""
     if not row.admitted:
         locked.move(row.id, RecordType.ADMITTED, actor=f"runner:{row.runner}", token=str(row.token), outside=outside)
         return True

@@ -205,7 +205,11 @@ def _is_final(row: JobRow, report: Report) -> bool:
     if not report.unjudgeable:
         return False
     limits = settings.LIMITS
-    values: dict[str, Any] = {"job": row.id, "silent": limits.silent_after, "connected": limits.connected_within}
+    values: dict[str, Any] = {
+        "job": row.id,
+        "silent": limits.silent_after,
+        "connected": limits.connected_within,
+    }
     with connection.cursor() as cursor:
         cursor.execute(_HAS_UNTRIED_VERSION, values)
         return not cursor.fetchone()[0]

@@ -1,4 +1,7 @@
-"""submit: a participant's work enters the queue, exactly once per idempotency key. `open_job` serves rejudges too."""
+"""Store a submission and open its first job, exactly once for each idempotency key.
+
+Rejudges open their jobs through `open_job` too.
+"""
 
 import hashlib
 from collections.abc import Callable
@@ -19,10 +22,18 @@ from judging.errors import KeyReused, SubmissionBusy
 from judging.ledger.covered import SUBMISSION, TICKET
 from judging.ledger.records import canonical
 from judging.ledger.salts import new_salt
-from judging.models import Hold, Lane, ProblemVersion, Submission, SubmissionFile, Thread, Ticket, present_versions
+from judging.models import (
+    Hold,
+    Lane,
+    ProblemVersion,
+    Submission,
+    SubmissionFile,
+    Thread,
+    Ticket,
+    present_versions,
+)
 from judging.queue.lock import LockedThread, lock_thread
 from judging.queue.sending_limits import one_at_a_time, require_allowance
-from judging.rules.job import Scalar
 from judging.rules.limits import holding_up, priority_of, superseded_by_new
 from judging.rules.states import OPEN, Priority, RecordType
 from judging.transactions import one_transaction
@@ -31,7 +42,10 @@ from runners.keys import new_id
 TOO_LATE = "It arrived after the end."
 WAITED_FOR = "more urgent work waits for it"
 HOLD_REVIEWS = StartupHook[Callable[[UUID], None]]()
-"""Each gets a new lane's id after a team has sent to it, and may end its hold. It raises nothing."""
+"""Called with a held lane's id after a team has submitted to it.
+
+Each may end the hold, and must not raise.
+"""
 
 
 def open_job(
@@ -46,10 +60,10 @@ def open_job(
     priority: Priority | None = None,
     place: int | None = None,
 ) -> None:
-    """Open a job on a held thread; attempts at the same submission that wait give way to it.
+    """Open a job in a locked thread. It replaces the waiting attempts at the same submission.
 
-    `reason` is the operator's, None for a first judging; `priority` the class an operator chose, None: by the rule.
-    `place` is its number in the queue, None: the next one.
+    `reason` and `priority` are an operator's, if any. `place` is the job's number in the queue, and
+    the next free one by default.
     """
     if attempt > submission.attempts:
         Submission.objects.filter(id=submission.id).update(attempts=attempt)
@@ -60,12 +74,26 @@ def open_job(
     for row in replaced:
         locked.move(row.id, RecordType.SUPERSEDED, actor=actor, by=str(job))
     chosen = priority_of(urgent=urgent, attempt=attempt, first=Priority(lane.priority), chosen=priority)
-    ids = {"thread": locked.thread.id, "submission": submission.id, "lane": submission.lane_id, "version": version}
-    numbers: dict[str, Scalar] = {"attempt": attempt, "priority": int(chosen), "urgent": urgent, "cap": cap, "timeout": timeout}
-    numbers["place"] = _next_place(locked, submission, rivals=0) if place is None else place
-    data = {name: str(id_) for name, id_ in ids.items()} | numbers | {"reason": reason}
-    sent: dict[str, Any] = {"sent": SUBMISSION.read(submission.id), "ticket": TICKET.read(submission.id)} if attempt == 1 else {}
-    new = locked.move(job, RecordType.SUBMITTED, actor=actor, **data, **sent)
+    if place is None:
+        place = _next_place(locked, submission, rivals=0)
+    data: dict[str, Any] = {
+        "thread": str(locked.thread.id),
+        "submission": str(submission.id),
+        "lane": str(submission.lane_id),
+        "version": str(version),
+        "attempt": attempt,
+        "priority": int(chosen),
+        "urgent": urgent,
+        "cap": cap,
+        "timeout": timeout,
+        "place": place,
+        "reason": reason,
+    }
+    if attempt == 1:
+        # The first record also covers the submission's own rows, so that an audit can check them.
+        data |= {"sent": SUBMISSION.read(submission.id), "ticket": TICKET.read(submission.id)}
+    new = locked.move(job, RecordType.SUBMITTED, actor=actor, **data)
+    # Jobs that the new one has to wait for inherit its priority.
     for row in holding_up(new, locked.jobs.values()):
         locked.move(row.id, RecordType.PRIORITISED, actor="system", priority=new.priority, reason=WAITED_FOR)
     if lane.hold == Hold.TRIAL and attempt == 1 and submission.author:
@@ -85,7 +113,7 @@ def _cap_and_timeout(version: Parameter) -> QuerySet[ProblemVersion, tuple[int, 
 
 
 def _next_place(locked: LockedThread, submission: Submission, *, rivals: int) -> int:
-    """Return the number in the queue that a new job of a held thread gets."""
+    """Return the number in the queue for a new job of a locked thread."""
     behind = max((row.place for row in locked.jobs.values() if row.state in OPEN), default=None)
     with prepared_cursor() as cursor:
         cursor.execute("SELECT judge_place(%s, %s, %s)", [behind, submission.author, rivals])
@@ -94,7 +122,10 @@ def _next_place(locked: LockedThread, submission: Submission, *, rivals: int) ->
 
 
 def _version_of_now(lane: Lane) -> UUID:
-    """Return what a rejudge judges by: the pinned version, else the newest. Mended data is why most rejudges are asked for."""
+    """Return the problem's version for a rejudge: the pinned one, or else the newest.
+
+    Most rejudges are asked for because the tests were fixed.
+    """
     return lane.version_id or present_versions([lane])[lane.id].id
 
 
@@ -110,17 +141,7 @@ class SourceFile:
 
 @dataclass(frozen=True, slots=True)
 class NewSubmission:
-    """A new submission.
-
-    `thread_key` is the grain's natural key within the lane, None for one thread a submission: all work of a thread is
-    routed, and described to its runner, by its one lane.
-    `scope` keeps idempotency keys of different authors apart. `props` is compact JSON or empty. `at_most` is how many
-    submissions its author may have in this lane, deleted ones not counted, and `per_minute` how many the author may send in
-    a minute; None: no limit.
-    `rivals` is how many contestants compete: while an earlier submission of its author waits, this one lets so many others
-    pass. 0: first come, first served. `arrived_at` is when it was sent, None: now. One that is `late` is excluded, and judged
-    after everything else. `lets_pass` is how many later jobs of its class go before it in any case.
-    """
+    """A submission to store. `author` is None for the jury's own programs."""
 
     lane: UUID
     version: UUID
@@ -128,23 +149,36 @@ class NewSubmission:
     organization: UUID | None = None
     author: UUID | None = None
     props: str = ""
+    """Compact JSON, or empty."""
     props_as_sent: str | None = None
     """Given if `props` has a default filled in. The default can change before a request is repeated."""
     thread_key: str | None = None
+    """Submissions with the same key are judged one at a time, and must share a lane.
+
+    None: a thread of its own.
+    """
     key: str | None = None
+    """The idempotency key. A repeat with the same key and `scope` gets the first receipt."""
     scope: str = ""
     only_if_idle: bool = False
+    """Refuse the submission if its thread has an open job."""
     at_most: int | None = None
+    """The most submissions that the author may have in this lane, without deleted ones."""
     per_minute: int | None = None
+    """The most submissions that the author may send in a minute."""
     urgent: bool = False
     rivals: int = 0
+    """While an earlier submission of the author waits, this many others may pass this one."""
     arrived_at: datetime | None = None
+    """When it was sent. None means now."""
     late: bool = False
+    """A late submission is excluded, and is judged after everything else."""
     lets_pass: int = 0
+    """This many later jobs of the same priority go before it in any case."""
     id: UUID = field(default_factory=new_id)
 
     def content(self) -> str:
-        """SHA-256 of what is asked: the same key with another content is refused."""
+        """Return a digest of the request. The same key with another digest is refused."""
         document = {
             "thread": self.thread_key,
             "lane": str(self.lane),
@@ -166,10 +200,11 @@ class Receipt:
 
 
 def submit(new: NewSubmission, *, actor: str, admit: Callable[[], object] | None = None) -> Receipt:
-    """Open the first job of a submission. `admit` is called in the same transaction, before anything is written, and can refuse.
+    """Store a submission and open its first job.
 
-    Raises KeyReused when the key was used for something else, SubmissionBusy when only an idle thread
-    would do, SubmissionLimit or RateLimited when the author has sent as many as allowed. All leave nothing behind.
+    `admit` is called in the same transaction before anything is written, and can raise a refusal.
+    Raises KeyReused if the key was used for other content, SubmissionBusy for `only_if_idle`, and
+    SubmissionLimit or RateLimited for an author's limits. A refused submission stores nothing.
     """
 
     def admitted() -> NewSubmission:
@@ -181,12 +216,15 @@ def submit(new: NewSubmission, *, actor: str, admit: Callable[[], object] | None
 
 
 def submit_described(describe: Callable[[], NewSubmission], *, actor: str) -> Receipt:
-    """As submit, for a caller that must lock and read before it knows the submission. `describe` is called in its transaction."""
+    """Submit what `describe` returns.
+
+    It is called inside the transaction, so it can lock and read first.
+    """
     try:
         return _submit(describe, actor=actor)
     except IntegrityError as error:
-        # Another call under the same key committed first, while this one waited for the key's place in the
-        # index: nothing of this one is left, and now its ticket is there to be read.
+        # A concurrent request with the same key committed first, and ours was rolled back.
+        # The second try finds that request's receipt.
         if "ticket_key_once" not in str(error):
             raise
     return _submit(describe, actor=actor)
@@ -198,30 +236,35 @@ def _submit(describe: Callable[[], NewSubmission], *, actor: str) -> Receipt:
 
 
 def submit_within(new: NewSubmission, *, actor: str) -> Receipt:
-    """As submit, in the transaction of a verb that writes down in it that it has done so. Such a caller sends no key."""
+    """Submit inside the caller's transaction. Outside this module, callers must not pass a key."""
     if new.at_most is not None or new.per_minute is not None:
-        # Before the key is looked up: a repeat that waits here for the first request must find its receipt, not a used-up limit.
+        # Lock the author before looking up the key. A concurrent retry must find the first
+        # request's receipt, not a limit that the first request has used up.
         one_at_a_time(new.author)
     known = _known(new)
     if known is not None:
         return known
     locked = lock_thread(_thread(new))
     if new.thread_key is not None and (known := _known(new)) is not None:
-        # Who waited for a shared thread's lock may have waited for this very key. A thread of one's own is
-        # never waited for: there the key's place in the index decides, and takes the thread back with it.
+        # The request that held a shared thread's lock may have used this very key. A thread of
+        # one's own is never locked by others, so there the unique index on keys catches a
+        # concurrent retry.
         return known
     return _open(locked, new, actor=actor)
 
 
 def known_key(organization: UUID | None, scope: str, key: str) -> bool:
-    """Return whether this idempotency key was used: callers then skip checks that would refuse it by now."""
+    """Return True if this idempotency key was used.
+
+    Callers then skip checks that a repeat could fail.
+    """
     return sent_before(organization, scope, key) is not None
 
 
 def sent_before(organization: UUID | None, scope: str, key: str) -> tuple[UUID, UUID] | None:
-    """The lane and the problem version of what was sent under this idempotency key; None when nothing was.
+    """Return the lane and problem version of the submission with this idempotency key, or None.
 
-    For callers that choose either themselves: a repeat did not ask for what they would choose now.
+    A caller that chooses these itself must choose the same ones for a repeat.
     """
     return next(iter(_sent_with(organization, scope, key, has_organization=organization is not None)), None)
 
@@ -239,12 +282,13 @@ def _sent_with(organization: Parameter, scope: Parameter, key: Parameter, *, has
 @prepared
 def _locked_ticket(organization: Parameter, scope: Parameter, key: Parameter, *, has_organization: bool) -> QuerySet[Ticket]:
     ticket = _ticket(organization if has_organization else None, scope, key)
-    # Locked, which is a write: so this answer too waits until a standby has what it repeats.
+    # Locking a row is a write, so the commit waits for a synchronous standby. A repeat therefore
+    # never confirms a submission that a failover could lose.
     return ticket.select_for_update(no_key=True)
 
 
 def _known(new: NewSubmission) -> Receipt | None:
-    """The receipt of an earlier request under this key, if any."""
+    """Return the receipt of an earlier request with this key, if any. Raises KeyReused."""
     if new.key is None:
         return None
     found = _locked_ticket(new.organization, new.scope, new.key, has_organization=new.organization is not None)
@@ -257,7 +301,7 @@ def _known(new: NewSubmission) -> Receipt | None:
 
 
 def _thread(new: NewSubmission) -> UUID:
-    """The thread this work belongs to, made when it is the first of its key."""
+    """Return the id of the submission's thread, and create the thread if it is new."""
     key = new.thread_key or f"submission:{new.id}"
     fresh = Thread(organization=new.organization, key=key, lane_id=new.lane)
     if new.thread_key is not None:
@@ -285,7 +329,7 @@ def _open(locked: LockedThread, new: NewSubmission, *, actor: str) -> Receipt:
 
 
 def _store(locked: LockedThread, new: NewSubmission) -> Submission:
-    """The submission and its files, in their order."""
+    """Store the submission and the list of its files."""
     submission = Submission.objects.create(
         id=new.id,
         thread_id=locked.thread.id,
@@ -309,7 +353,10 @@ def _store(locked: LockedThread, new: NewSubmission) -> Submission:
 
 
 def _keep_receipt(locked: LockedThread, new: NewSubmission, key: str, *, job: UUID) -> None:
-    """Return the receipt for a repeat under this key. Raises IntegrityError when a concurrent retry was first."""
+    """Store the receipt for repeats with this key.
+
+    Raises IntegrityError if a concurrent retry was first.
+    """
     Ticket.objects.create(
         organization=new.organization,
         scope=new.scope,

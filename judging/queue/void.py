@@ -1,4 +1,4 @@
-"""void: a result no longer counts. The submission is judged again only if the jury asks for it."""
+"""Stop counting a result. The submission is judged again only if the jury asks for that."""
 
 from uuid import UUID
 
@@ -11,9 +11,9 @@ from judging.transactions import one_transaction
 
 
 def void(job: UUID, *, by: str, reason: str) -> None:
-    """Take a completed job's result out of the count; the job stays finished and admitted.
+    """Stop counting a completed job's result. The job stays completed.
 
-    Raises NotFound, and JobStateWrong without a result that counts.
+    Raises NotFound, and JobStateWrong if the job has no result that counts.
     """
     with one_transaction():
         locked = lock_job(job)

@@ -1,4 +1,4 @@
-"""PURE: when a delivery brought no verdict and why."""
+"""Decide why a lease brought no verdict. The answer is used to blame runners and problems."""
 
 from datetime import timedelta
 
@@ -20,11 +20,11 @@ LONGEST = 500
 
 
 def failure_of(move: Move, before: JobRow, after: JobRow) -> str:
-    """Return why the delivery that this move ended brought no verdict.
+    """Return why the lease that this move ended brought no verdict.
 
-    Empty if it brought one, if it was given back at no cost, if an operator or an author ended it, or if no runner can judge
-    the job: none of these says anything about the runner. A lease that ran out or a reported failure always does,
-    even when the delivery is given back.
+    The answer is empty if the ending says nothing about the runner. That is the case after a
+    verdict, a free release, a person's decision, and for a job that no runner can judge. An expired
+    lease and a reported failure always have a reason, even if they do not count as tries.
     """
     if after.state in {JobState.COMPLETED, JobState.CANCELLED} or move.data.get("unjudgeable"):
         return ""

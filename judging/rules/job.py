@@ -1,4 +1,4 @@
-"""PURE: a job's ledgered row, the moves that change it, and the refusal of a move."""
+"""A job's row as the ledger covers it, and the moves that change it. This module is pure."""
 
 from collections.abc import Mapping
 from datetime import datetime
@@ -15,14 +15,10 @@ _REFERENCES = frozenset({"thread", "submission", "lane", "version", "runner"})
 
 
 class JobRow(NamedTuple):
-    """Every ledgered column of one job. Lease columns are set exactly while it runs.
+    """The columns of a job that the ledger covers. The model `Job` has a help text for each.
 
-    A tuple, because a replay makes a new one for every record: that is five times faster than a dataclass here.
-    `place` is its number in the queue: the lowest goes first, whatever any clock said. `fence` counts deliveries ever;
-    `deliveries` those that count against `cap`. `granted` is whole seconds.
-    `timeout` is the problem's bound on one run, in seconds. `channel` says that this delivery was claimed on the channel,
-    `started_at` when its runner said so there. `outcome` is the stored outcome that waits to become a result; `lost` the
-    last delivery of a job that failed because contact was lost, whose outcome may still come.
+    The columns of the lease are set exactly while the job runs. This is a tuple, because a replay
+    builds a new row for every record, and a dataclass would be five times slower.
     """
 
     id: UUID
@@ -63,22 +59,28 @@ class JobRow(NamedTuple):
 
     @property
     def started(self) -> bool:
-        """Return whether a counted delivery or an outside hand-over exists: such a job goes before its siblings."""
+        """Return True if the job has used a try, or an outside judge has it.
+
+        It then goes first in its thread.
+        """
         return self.deliveries > 0 or self.admitted
 
 
 ADDED: dict[int, tuple[str, ...]] = {2: (), 3: ()}
-"""The columns that came later, by the version of the ledger's records that covers them first. Records of version 1 cover all others.
+"""For each version of the ledger's records, the columns that it added to those of version 1.
 
-Version 2 adds none: it salts the digests of people's texts. Version 3 adds none either: see `version_of` in the ledger's records.
-docs/develop/recipes.md says how to add a column.
+Version 2 added none, but salts the digests of people's texts. For version 3, see `version_of` in
+judging/ledger/records.py. docs/develop/recipes.md says how to add a column.
 """
 
 _PLACES = {name: place for place, name in enumerate(JobRow._fields)}
 
 
 def _replace(row: JobRow, **changes: Any) -> JobRow:
-    """The row with these columns changed: what a tuple's own _replace does in twice the time, asking for every column."""
+    """Return the row with these columns changed.
+
+    This is twice as fast as NamedTuple's own method.
+    """
     values = list(row)
     for name, value in changes.items():
         values[_PLACES[name]] = value
@@ -89,15 +91,12 @@ JobRow._replace = _replace  # type: ignore[assignment, method-assign]
 
 
 def column_of(name: str) -> str:
-    """The job table's column that holds this field of a row: what refers to another table ends in `_id`."""
+    """Return the name of the table's column for a field of JobRow."""
     return f"{name}_id" if name in _REFERENCES else name
 
 
 class Move(NamedTuple):
-    """One thing that happened to one job, as record `n` of its thread says it.
-
-    `data` holds strings, integers, booleans, None.
-    """
+    """One thing that happened to one job. It becomes record number `n` of the job's thread."""
 
     type: RecordType
     job: UUID
@@ -107,4 +106,4 @@ class Move(NamedTuple):
 
 
 class Illegal(ValueError):
-    """This move is not allowed from the row it meets; the words say which rule refuses it."""
+    """The rules forbid this move for this row. The message says which rule."""

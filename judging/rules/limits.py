@@ -1,4 +1,7 @@
-"""PURE: the limits of the queue, and the rules that follow from them. No clock, no random, no database."""
+"""The limits of the queue, and the rules that follow from them.
+
+This module uses no clock and no database.
+"""
 
 import math
 from collections.abc import Iterable
@@ -20,12 +23,13 @@ class Limits:
     Each has a variable: `free_releases` is ASSIZE_FREE_RELEASES, `lease` is ASSIZE_LEASE_SECONDS.
     """
 
-    # Leases: how long a runner may hold a job without being heard, where it asks for no length; and what it may ask for.
+    # The default length of a lease, and the range that a runner may ask for.
     lease: timedelta = timedelta(seconds=600)
     lease_min: timedelta = timedelta(seconds=60)
     lease_max: timedelta = timedelta(seconds=3600)
-    # A new problem's jobs are given up after so many deliveries. Not counted are the first releases
-    # by a runner that stops, and the first losses ("refunds") of deliveries whose runner never responded.
+    # The default number of a job's tries. Two kinds of lease do not count as tries, the first few
+    # times: those that a stopping runner releases, and those whose runner never responded
+    # ("refunds").
     deliveries: int = 5
     free_releases: int = 3
     free_refunds: int = 3
@@ -46,7 +50,8 @@ class Limits:
     # Their columns in the database hold no more, so these two can only be lowered.
     verdict_length: int = 64
     tag_length: int = 64
-    # When a runner was last seen is written at most this often. After the second time it counts as silent, after the third as gone.
+    # A runner's last contact is stored at most once in `seen_every`. Without contact, the runner
+    # counts as silent after `silent_after`, and as gone after `connected_within`.
     seen_every: timedelta = timedelta(seconds=10)
     silent_after: timedelta = timedelta(seconds=45)
     connected_within: timedelta = timedelta(minutes=2)
@@ -59,40 +64,43 @@ class Limits:
     # Files that nothing refers to, and idempotency keys, are kept for this long.
     unattached: timedelta = timedelta(hours=24)
     ticket: timedelta = timedelta(days=30)
-    # The channel: a run is lost after this silence, and cancelled this long after its problem's own time. One key may connect so often
-    # a minute.
+    # On the channel, a run is lost after `heartbeat` of silence, and is cancelled `grace` after its
+    # problem's timeout. A key may connect `channel_attempts` times a minute.
     heartbeat: timedelta = timedelta(seconds=90)
     grace: timedelta = timedelta(seconds=60)
     channel_attempts: int = 16
 
     @property
     def beat_every(self) -> timedelta:
-        """Return how often at most a heartbeat on the channel moves the stored deadline."""
+        """Return the shortest time between two heartbeats that extend the stored deadline."""
         return min(timedelta(seconds=10), self.heartbeat / 4)
 
     @property
     def channel_lease(self) -> timedelta:
-        """The lease of a job claimed on the channel, in whole seconds: a healthy runner never loses it."""
+        """Return the length of a lease on the channel. It outlasts the silence that is allowed."""
         return timedelta(seconds=math.ceil((self.heartbeat + self.beat_every).total_seconds()))
 
     @property
     def fresh_lease(self) -> timedelta:
-        """How much of that lease must be left for a heartbeat to write nothing."""
+        """Return how much of a lease must be left for a heartbeat to skip extending it."""
         return self.channel_lease - self.beat_every
 
     @property
     def silent_lease(self) -> timedelta:
-        """How much of it is left at most when the holder was silent for the whole heartbeat timeout. A holder that speaks
-        always has more, whatever a clock does within half an interval."""
+        """Return the most that is left of a lease after a whole heartbeat timeout of silence.
+
+        A runner that sends heartbeats always has more left, even if a clock is off by half an
+        interval.
+        """
         return self.channel_lease - self.heartbeat + self.beat_every / 2
 
     def hard_limit(self, timeout: int) -> int:
-        """Return the most seconds that a run may take, even if its runner renews; `timeout` is the problem's, in seconds."""
+        """Return the most seconds that a run on the channel may take, given its problem's timeout."""
         return timeout + int(self.grace.total_seconds())
 
 
 def granted_lease(asked_seconds: float | None, *, default: timedelta, limits: Limits) -> timedelta:
-    """The lease a runner gets: what it asked, clamped to whole seconds, never refused."""
+    """Return the length that a runner asked for, clamped to the limits and cut to whole seconds."""
     if asked_seconds is None:
         return default
     low, high = limits.lease_min.total_seconds(), limits.lease_max.total_seconds()
@@ -100,9 +108,10 @@ def granted_lease(asked_seconds: float | None, *, default: timedelta, limits: Li
 
 
 def promised_until(row: JobRow, *, limits: Limits) -> datetime:
-    """Return the `leaseExpiresAt` of a held job: until then its runner keeps it without another call.
+    """Return a job's `leaseExpiresAt`. Until then, its runner keeps the job without another call.
 
-    On the channel that is earlier than the stored deadline, because a silent socket and the hard limit also end a delivery.
+    On the channel this is earlier than the stored deadline, because a silent socket and the hard
+    limit also end a lease.
     """
     assert row.claimed_at is not None
     assert row.lease_until is not None
@@ -121,9 +130,10 @@ class Overdue(Enum):
 
 
 def overdue(row: JobRow, at: datetime, *, limits: Limits) -> Overdue | None:
-    """Return whether a held run is over its hard limit, and if so, whether contact had been lost before that.
+    """Return None unless a run on the channel is over its hard limit.
 
-    A lease that lapsed before the limit was reached means lost: the server may have been down, and the result may still come.
+    If its lease expired before the limit was reached, the run is LOST. The server may have been
+    down, so the result may still come.
     """
     limit = limits.hard_limit(row.timeout)
     if row.outcome is not None or row.started_at is None or not over_limit(row.started_at, at, seconds=limit):
@@ -134,7 +144,7 @@ def overdue(row: JobRow, at: datetime, *, limits: Limits) -> Overdue | None:
 
 @dataclass(frozen=True, slots=True)
 class Head:
-    """The state of a thread: its next job with its place between threads, and the running job, if any."""
+    """A thread's next waiting job with its rank in the queue, and the thread's running job."""
 
     job: UUID | None
     priority: int | None
@@ -144,12 +154,12 @@ class Head:
 
     @property
     def claimable(self) -> bool:
-        """Return whether a claim may take the head: there is one, and nothing of the thread runs."""
+        """Return True if a job is waiting, and no job of the thread is running."""
         return self.job is not None and self.running is None
 
 
 def head_of(jobs: Iterable[JobRow]) -> Head:
-    """Return the next of a thread's open jobs: what has started goes first, then what is urgent, then by place."""
+    """Return a thread's next job: a started one first, then an urgent one, then the oldest."""
     rows = [row for row in jobs if row.state in OPEN]
     running = next((row.id for row in rows if row.state is JobState.RUNNING), None)
     waiting = [row for row in rows if row.state is JobState.QUEUED]
@@ -164,16 +174,15 @@ def _turn(row: JobRow) -> tuple[bool, bool, int]:
 
 
 def holding_up(new: JobRow, jobs: Iterable[JobRow]) -> list[JobRow]:
-    """Return the open jobs of its thread that go before a new job, and have a lower class than it has. They get its class."""
+    """Return the jobs that go before a new job in its thread, but have a lower priority."""
     before = (row for row in jobs if row.state in OPEN and _turn(row) < _turn(new))
     return sorted((row for row in before if row.priority > new.priority), key=_turn)
 
 
 def superseded_by_new(jobs: Iterable[JobRow], *, submission: UUID) -> list[JobRow]:
-    """Return the waiting attempts at a submission that a new attempt at it replaces, oldest first.
+    """Return the waiting attempts at a submission that a new attempt replaces, oldest first.
 
-    However urgent the new one is, it ends no work of another submission. An attempt that a runner holds, or that an
-    outside judge has, stays too.
+    An attempt that a runner or an outside judge has is never replaced.
     """
     waiting = (row for row in jobs if row.state is JobState.QUEUED and not row.admitted)
     replaced = [row for row in waiting if row.submission == submission]
@@ -181,9 +190,9 @@ def superseded_by_new(jobs: Iterable[JobRow], *, submission: UUID) -> list[JobRo
 
 
 def displaced_on_return(row: JobRow, jobs: Iterable[JobRow]) -> JobRow | None:
-    """Return the newer urgent attempt at the same submission to which one that comes back unstarted gives way, or None.
+    """Return the newer urgent attempt that replaces this returning urgent job, if there is one.
 
-    Only one urgent attempt at a submission may wait unstarted, and the latest wins.
+    Only one urgent attempt at a submission may wait without having started. The newest wins.
     """
     if row.state is not JobState.QUEUED or not row.urgent or row.started:
         return None
@@ -193,7 +202,10 @@ def displaced_on_return(row: JobRow, jobs: Iterable[JobRow]) -> JobRow | None:
 
 
 def priority_of(*, urgent: bool, attempt: int, first: Priority, chosen: Priority | None = None) -> Priority:
-    """The class of a new job: urgent, else the one an operator chose, else the activity's own for a first judging, else rejudge."""
+    """Return a new job's priority.
+
+    `first` is its lane's priority, and `chosen` is an operator's choice.
+    """
     if urgent:
         return Priority.URGENT
     if chosen is not None:

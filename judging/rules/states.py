@@ -1,6 +1,6 @@
-"""PURE: the states a job may be in, the moves between them, and the records that make the moves.
+"""The states of a job, the moves between them, and the kinds of ledger record.
 
-The page to read first. docs/develop/queue.md explains it.
+Read this module first. docs/develop/queue.md explains the rules.
 """
 
 from enum import IntEnum, StrEnum
@@ -10,25 +10,34 @@ class JobState(StrEnum):
     """The state of a job."""
 
     QUEUED = "queued"
-    """Waits for a runner; no runner holds it. A claim of its thread's head makes it running; an operator
-    may cancel it or give it up for a lost file, a rejudge may supersede it, and a claim that finds its deliveries used up fails it."""
+    """The job waits for a runner.
+
+    A claim makes it running, an operator can cancel it, and a rejudge can supersede it. It fails if
+    it has no try left, or if one of its files is lost.
+    """
 
     RUNNING = "running"
-    """Held by exactly one runner under one lease token. A report completes it; a release, an expired
-    lease, an infrastructure failure or a revocation sends it back to the queue, or fails it at the cap."""
+    """Exactly one runner holds the job, under one lease token.
+
+    A verdict completes it. If the lease ends in another way, the job returns to the queue, or fails
+    after its last try.
+    """
 
     COMPLETED = "completed"
-    """A runner reported a result. Final: a rejudge is a new job."""
+    """A runner has reported a verdict. This is final: a rejudge creates a new job."""
 
     FAILED = "failed"
-    """Given up, with a reason that names the cause. Final, except when contact with the runner was lost on the
-    channel, `lost` names that last delivery, and the outcome it sends after all completes the job."""
+    """The job was given up, and its reason says why.
+
+    This is final, with one exception. If contact with a runner on the channel was lost, a late
+    result from that runner still completes the job.
+    """
 
     CANCELLED = "cancelled"
-    """Ended by an operator, or with the submission that was deleted. Final."""
+    """An operator ended the job, or its submission was deleted. This is final."""
 
     SUPERSEDED = "superseded"
-    """Was waiting when a newer job of the same submission took its place. No runner ever sees it. Final."""
+    """A newer attempt at the same submission replaced this job while it waited. This is final."""
 
 
 OPEN = frozenset({JobState.QUEUED, JobState.RUNNING})
@@ -42,25 +51,24 @@ MOVES: dict[JobState, frozenset[JobState]] = {
     JobState.CANCELLED: frozenset({JobState.CANCELLED}),
     JobState.SUPERSEDED: frozenset({JobState.SUPERSEDED}),
 }
-"""From each state, the states one record may lead to. A finished state does not change, except that of a job that failed because
-contact was lost: the outcome of the delivery in `lost` completes it."""
+"""For each state, the states that one ledger record can lead to."""
 
 
 class RecordType(StrEnum):
-    """The kind of change that a ledger record tells of."""
+    """The kind of change that a ledger record describes."""
 
     SUBMITTED = "submitted"
-    """A job was opened: first judging or rejudge."""
+    """A job was opened, for a new submission or a rejudge."""
     LEASED = "leased"
     """A job was handed to a runner under a fresh token."""
     DISPLACED = "displaced"
     """An urgent job that came back found a newer urgent attempt at its submission waiting, and gave way to it."""
     RENEWED = "renewed"
-    """The deadline moved out; the delivery has been heard."""
+    """The runner extended its lease."""
     STARTED = "started"
-    """The runner says on the channel that the run itself begins: from here the hard limit counts."""
+    """A run on the channel began. Its hard limit counts from here."""
     HEARD = "heard"
-    """The delivery has been heard; the deadline did not move."""
+    """The runner made its first call under this lease, which did not extend the deadline."""
     ADMITTED = "admitted"
     """The work was handed to an outside judge under an outside id."""
     RELEASED = "released"
@@ -68,15 +76,13 @@ class RecordType(StrEnum):
     EXPIRED = "expired"
     """The lease ran out and the job was taken back."""
     REQUEUED = "requeued"
-    """The job went back for the cause in its data, or was given up because its deliveries are used up."""
+    """The job returned to the queue for the `cause` in the record's data, or failed if it had no try left."""
     ARRIVED = "arrived"
-    """The outcome of a delivery was stored, and the channel acknowledged it. Nothing takes the job away any more: it is
-    completed in the channel's words, and only turning the outcome into a result is left."""
+    """The output of a run on the channel was stored. The lease can no longer expire."""
     REPORTED = "reported"
     """A result ended the job."""
     FAILED = "failed"
-    """The runner said on the channel that the run failed, or the outcome it sent could not be turned into a result. No
-    other runner tries."""
+    """A run on the channel failed, or its output had no verdict. No other runner tries."""
     CANCELLED = "cancelled"
     """An operator, the author or a delete ended the job."""
     SUPERSEDED = "superseded"
@@ -88,7 +94,7 @@ class RecordType(StrEnum):
     DELETE_MARKED = "delete_marked"
     """The submission was deleted while the job was open."""
     REFUSED = "refused"
-    """Somebody asked for what the rules refuse; nothing changed."""
+    """A runner called with a stale or foreign lease. Nothing changed."""
     AMENDED = "amended"
     """A submission's `props` were replaced before any runner had it."""
     EXCLUDED = "excluded"
@@ -106,7 +112,7 @@ class RecordType(StrEnum):
     RESTORED = "restored"
     """A removed row was brought back as it was."""
     BASELINE = "baseline"
-    """The row as it stood when the ledger began."""
+    """The whole row of a job that is older than the ledger."""
     UPGRADED = "upgraded"
     """A submission of the first release as it stood at the upgrade, and the places that its jobs got."""
 
@@ -121,9 +127,9 @@ OF_SUBMISSIONS = frozenset(
         RecordType.UPGRADED,
     }
 )
-"""These records tell of a submission and not of one of its jobs: their `job` is the submission's id."""
+"""These records are about a submission. Their `job` is the submission's id."""
 OF_ROWS = OF_SUBMISSIONS | {RecordType.CHANGED}
-"""These records tell of another row than a job's: their `job` is that row's id."""
+"""These records are not about a job. Their `job` is the id of the row that they are about."""
 
 
 class Cause(StrEnum):
@@ -141,7 +147,10 @@ class Cause(StrEnum):
 
 
 class Priority(IntEnum):
-    """Classes between threads, the lowest number first."""
+    """The priority classes, which order the jobs of different threads.
+
+    The lowest number goes first.
+    """
 
     URGENT = 0
     CONTEST = 1

@@ -1,7 +1,11 @@
-"""How each kind of ledger record turns a job's row into the next one. `apply` is the only place where that happens.
+"""The rules by which each kind of ledger record turns a job's row into the next one.
 
-The queue's verbs and the replay share these functions, so the tables can hold nothing that the ledger does not explain.
-Each function raises Illegal for a row that does not allow the move. Order: opening, leasing, returning, outcomes, decisions.
+`apply` is the only place where a job changes. The queue's operations and the ledger's replay both
+call it, so the tables can hold nothing that the ledger does not explain. Each rule raises Illegal
+if the row does not allow its move.
+
+`deliveries` counts a job's tries, which are the leases that count towards its `cap`. A lease is
+`heard` once its runner has made a call under it.
 """
 
 from collections.abc import Callable, Mapping
@@ -12,21 +16,18 @@ from judging.rules.ids import id_of, id_text
 from judging.rules.job import ADDED, DEFAULT_TIMEOUT_SECONDS, Illegal, JobRow, Move, Scalar
 from judging.rules.states import MOVES, OPEN, Cause, JobState, RecordType
 
-# A member asked of its enumeration is looked up through the class every time, and this is asked for every record.
-_RUNNING = JobState.RUNNING
+# Looking up a member of an enumeration is slow, and a replay does it for every record.
+_QUEUED, _RUNNING = JobState.QUEUED, JobState.RUNNING
 
 
 def require(condition: object, words: str) -> None:
-    """Raises Illegal in these words unless the condition holds."""
+    """Raise Illegal with this message unless the condition holds."""
     if not condition:
         raise Illegal(words)
 
 
 def require_lease(row: JobRow, move: Move) -> None:
-    """The lease named by the move must be the row's current one; a null token matches nothing.
-
-    Raises Illegal; also after the outcome has arrived, because the holder cannot change it.
-    """
+    """Raise Illegal unless the move names the job's current lease, and no outcome has arrived yet."""
     if row.state is not _RUNNING or row.token is None:
         raise Illegal(f"{move.type} of a job nobody holds")
     if move.data.get("token") != id_text(row.token):
@@ -36,12 +37,13 @@ def require_lease(row: JobRow, move: Move) -> None:
 
 
 def require_lost(row: JobRow, move: Move) -> None:
-    """The move must come from the delivery that was lost with the job's failure. Raises Illegal."""
+    """Raise Illegal unless the move names the lease whose lost contact made the job fail."""
     known = row.lost is not None and move.data.get("token") == id_text(row.lost)
     require(known, f"{move.type} by somebody who was not lost")
 
 
 def let_go(row: JobRow) -> JobRow:
+    """Return the row without its lease."""
     return row._replace(
         token=None, runner=None, claimed_at=None, lease_until=None, granted=None, heard=False,
         channel=False, started_at=None, outcome=None,
@@ -49,12 +51,15 @@ def let_go(row: JobRow) -> JobRow:
 
 
 def over_limit(started_at: datetime, at: datetime, *, seconds: int) -> bool:
-    """Return whether more whole seconds have gone by than a run may take."""
+    """Return True if more than this many whole seconds have passed since the run started."""
     return int((at - started_at).total_seconds()) > seconds
 
 
 def cancelled(row: JobRow, move: Move) -> JobRow:
-    """An open job ends with the reason given; `limit`, where there is one, is the seconds of a run it must be over."""
+    """Cancel an open job.
+
+    If the move has a `limit`, the run must have exceeded that many seconds.
+    """
     require(row.state in OPEN, "cancelled after it was finished")
     require(row.outcome is None, "cancelled after its outcome arrived")
     limit = move.data.get("limit")
@@ -66,13 +71,13 @@ def cancelled(row: JobRow, move: Move) -> JobRow:
 
 
 def delete_marked(row: JobRow, move: Move) -> JobRow:
-    """An open job ends with its submission, and says so by its mark."""
+    """Cancel an open job because its submission was deleted."""
     require(row.state in OPEN, "marked after it was finished")
     return let_go(row)._replace(state=JobState.CANCELLED, finished_at=move.at, reason="deleted", marked=True)
 
 
 def superseded(row: JobRow, move: Move) -> JobRow:
-    """A waiting job that was never handed over gives way to the one named by `by`."""
+    """Replace a waiting job by the newer job that `by` names, unless an outside judge has it."""
     require(row.state is JobState.QUEUED, "superseded while not queued")
     require(not row.admitted, "superseded after it was admitted")
     by = id_of(str(move.data["by"]))
@@ -81,7 +86,7 @@ def superseded(row: JobRow, move: Move) -> JobRow:
 
 
 def prioritised(row: JobRow, move: Move) -> JobRow:
-    """An open job is put in another class."""
+    """Give an open job another priority."""
     require(row.state in OPEN, "prioritised after it was finished")
     return row._replace(priority=int(move.data["priority"] or 0))
 
@@ -92,14 +97,14 @@ def voided(row: JobRow, move: Move) -> JobRow:
     return row._replace(voided_at=move.at)
 
 
-_QUEUED, _RUNNING = JobState.QUEUED, JobState.RUNNING
 _RETURNS = frozenset({RecordType.RELEASED, RecordType.EXPIRED, RecordType.REQUEUED})
 
 
 def leased(row: JobRow, move: Move) -> JobRow:
-    """A waiting job with deliveries left is held under a new token for `granted` seconds.
+    """Lease a waiting job to a runner for `granted` seconds. This uses one of the job's tries.
 
-    Only records of an earlier release have `first`, a shorter deadline. Their digests cover it, so a replay must apply it.
+    Only records of an earlier release have `first`, a shorter deadline. Their digests cover it, so
+    a replay must apply it.
     """
     require(row.state is _QUEUED, "leased while not queued")
     require(row.deliveries < row.cap, "leased past the cap")
@@ -122,16 +127,19 @@ def leased(row: JobRow, move: Move) -> JobRow:
 
 
 def _hear(row: JobRow) -> JobRow:
-    """Mark the delivery heard. A deadline that `first` shortened (see `leased`) becomes the one that was granted."""
+    """Mark the lease as heard.
+
+    If `first` shortened its deadline (see `leased`), restore the full one.
+    """
     if row.heard or row.claimed_at is None or row.lease_until is None:
         return row
     return row._replace(heard=True, lease_until=max(row.lease_until, row.claimed_at + timedelta(seconds=row.granted or 0)))
 
 
 def renewed(row: JobRow, move: Move) -> JobRow:
-    """Renewing never shortens: the later of the deadline held and the one asked for.
+    """Extend a lease to `seconds` from now. A renewal never shortens a lease.
 
-    `limit`, where there is one, is how many seconds after the claim no renewal leads beyond.
+    If the move has a `limit`, the lease ends at most that many seconds after the claim.
     """
     require_lease(row, move)
     asked = move.at + timedelta(seconds=int(move.data["seconds"] or 0))
@@ -144,19 +152,22 @@ def renewed(row: JobRow, move: Move) -> JobRow:
 
 
 def started(row: JobRow, move: Move) -> JobRow:
-    """The holder says on the channel, once a delivery, that the run begins; it renews the lease too."""
+    """Note that a run on the channel has begun, and renew its lease.
+
+    This happens once per lease.
+    """
     require(row.channel and row.started_at is None, "started twice, or not on the channel")
     return renewed(row, move)._replace(started_at=move.at)
 
 
 def heard(row: JobRow, move: Move) -> JobRow:
-    """Note that the holder has responded: this delivery now counts, however it ends."""
+    """Note that the runner has responded. Its lease now counts as a try, even if it expires."""
     require_lease(row, move)
     return _hear(row)
 
 
 def admitted(row: JobRow, move: Move) -> JobRow:
-    """An outside judge has it under this id, which a repeat may not change."""
+    """Note the job's id at an outside judge. Once set, that id cannot change."""
     require_lease(row, move)
     outside = str(move.data["outside"])
     require(row.outside_id in {None, outside}, "admitted under a second outside id")
@@ -168,7 +179,7 @@ _MOMENTS = {"created_at", "claimed_at", "lease_until", "finished_at", "voided_at
 
 
 def submitted(row: JobRow | None, move: Move) -> JobRow:
-    """A new job waits. Raises Illegal for one that exists."""
+    """Create a waiting job. Raises Illegal if the job exists already."""
     require(row is None, "submitted twice")
     data = move.data
     return JobRow(
@@ -188,9 +199,9 @@ def submitted(row: JobRow | None, move: Move) -> JobRow:
 
 
 def row_of(document: Mapping[str, Scalar]) -> JobRow:
-    """The row that a document tells of, as `judging.ledger.records.row_document` writes one.
+    """Read a row as `judging.ledger.records.row_document` writes it.
 
-    Raises KeyError, ValueError or TypeError for what no server wrote.
+    Raises KeyError, ValueError or TypeError for a malformed document.
     """
     later = {name for names in ADDED.values() for name in names}
     values: dict[str, Any] = {name: document[name] for name in JobRow._fields if name in document or name not in later}
@@ -201,7 +212,7 @@ def row_of(document: Mapping[str, Scalar]) -> JobRow:
 
 
 def baseline(row: JobRow | None, move: Move) -> JobRow:
-    """The whole row is in the record: it stood like this when the ledger began. Raises Illegal for one that exists."""
+    """Create a job that is older than the ledger from the whole row, which its record holds."""
     require(row is None, "baseline of a job that the ledger tells of already")
     stood = row_of(move.data)
     require(stood.id == move.job, "baseline of another job")
@@ -209,12 +220,12 @@ def baseline(row: JobRow | None, move: Move) -> JobRow:
 
 
 def give_up_reason(row: JobRow, *, cause: str) -> str:
-    """The words of a failed job: the cause and the count."""
+    """Return the reason of a job that has used up its tries."""
     return f"Given up after {row.deliveries} deliveries: {cause}"
 
 
 def _counted(row: JobRow, *, cause: str, at: datetime, reason: str | None = None) -> JobRow:
-    """Back to the queue with the delivery counted, or failed at the cap."""
+    """End the lease and count it as a try. Requeue the job, or fail it if no try is left."""
     if row.deliveries < row.cap:
         return let_go(row)._replace(state=JobState.QUEUED, reason=reason or cause)
     words = give_up_reason(row, cause=f"{cause}: {reason}" if reason else cause)
@@ -222,12 +233,12 @@ def _counted(row: JobRow, *, cause: str, at: datetime, reason: str | None = None
 
 
 def _free(row: JobRow, *, cause: str) -> JobRow:
-    """Back to the queue with the delivery given back."""
+    """Requeue the job, and do not count the lease as a try."""
     return let_go(row)._replace(state=JobState.QUEUED, deliveries=row.deliveries - 1, reason=cause)
 
 
 def released(row: JobRow, move: Move) -> JobRow:
-    """The first releases are free; a later one counts like everything else."""
+    """End a lease that its runner gives back. The first `free` releases do not count as tries."""
     require_lease(row, move)
     if row.releases < int(move.data["free"] or 0):
         return _free(row._replace(releases=row.releases + 1), cause="released")
@@ -235,14 +246,20 @@ def released(row: JobRow, move: Move) -> JobRow:
 
 
 def _lost(row: JobRow, move: Move, *, cause: str) -> JobRow:
-    """A delivery never heard of is given back while refunds last; any other counts."""
+    """End a lost lease.
+
+    It counts as a try, except the first `free` times that a runner never responded.
+    """
     if not row.heard and row.refunds < int(move.data["free"] or 0):
         return _free(row._replace(refunds=row.refunds + 1), cause=cause)
     return _counted(row, cause=cause, at=move.at)
 
 
 def _out_of_contact(row: JobRow, move: Move) -> JobRow:
-    """As any loss; but the outcome of a run on the channel is still taken when it comes too late."""
+    """End the lease of a silent runner.
+
+    If this fails a job on the channel, remember the token, so that a late result is still accepted.
+    """
     if not row.channel:
         return _lost(row, move, cause="lease expired")
     after = _lost(row, move, cause=Cause.SILENT.value)
@@ -250,7 +267,7 @@ def _out_of_contact(row: JobRow, move: Move) -> JobRow:
 
 
 def expired(row: JobRow, move: Move) -> JobRow:
-    """Taken back at or after the deadline, judged by the record's own time."""
+    """End a lease whose deadline has passed by the time of this record."""
     require_lease(row, move)
     require(row.lease_until is not None and row.lease_until <= move.at, "expired before its deadline")
     return _out_of_contact(row, move)
@@ -268,7 +285,10 @@ def _given_up_waiting(row: JobRow, move: Move, cause: Cause) -> JobRow:
 
 
 def requeued(row: JobRow, move: Move) -> JobRow:
-    """Taken back for a cause other than the deadline; a revocation, a return by an operator and a missing file never fail a job."""
+    """End a lease for the move's `cause`. Two causes instead fail a job that is waiting.
+
+    A revocation, an operator's return and a missing file never fail the job.
+    """
     cause = Cause(str(move.data["cause"]))
     if cause in {Cause.EXHAUSTED, Cause.FILE_LOST}:
         return _given_up_waiting(row, move, cause)
@@ -289,16 +309,21 @@ def requeued(row: JobRow, move: Move) -> JobRow:
 
 
 def _returned_by_fallback(row: JobRow, move: Move) -> JobRow:
-    """A fallback's lease ends as any other, but uses up nothing: no lease, no free release and no refund."""
+    """End a fallback's lease by the usual rule, but use up no try, free release or refund."""
     require(move.type in _RETURNS, f"{move.type} is no way for a fallback to return a job")
     require_lease(row, move)
+    # Raise the cap for a moment, so that the usual rule cannot fail the job.
     below_cap = row._replace(cap=row.deliveries + 1)
     returned = _APPLY[move.type](below_cap, move)
     return returned._replace(cap=row.cap, deliveries=row.deliveries - 1, releases=row.releases, refunds=row.refunds)
 
 
 def reported(row: JobRow, move: Move) -> JobRow:
-    """A judged result completes the job. An infrastructure failure ends it only at the cap, unless no runner can ever judge it."""
+    """End a job with its result. A verdict completes the job.
+
+    An infrastructure failure fails it. That is allowed only on its last try, or if no runner can
+    ever judge it.
+    """
     if row.outcome is not None:
         return _processed(row, move)
     require_lease(row, move)
@@ -313,7 +338,10 @@ def reported(row: JobRow, move: Move) -> JobRow:
 
 
 def arrived(row: JobRow, move: Move) -> JobRow:
-    """Store the outcome of a delivery, once: from its holder, or from a runner that was lost if no other got the job since."""
+    """Note that the output of a run on the channel is stored. This happens once per job.
+
+    It comes from the job's holder, or from the runner whose lost contact made the job fail.
+    """
     outcome = id_of(str(move.data["outcome"]))
     if row.state is JobState.FAILED:
         require(row.outcome is None, "a second outcome")
@@ -325,7 +353,10 @@ def arrived(row: JobRow, move: Move) -> JobRow:
 
 
 def failed(row: JobRow, move: Move) -> JobRow:
-    """The runner gives up on the channel, or the outcome it sent makes no result: no other runner tries."""
+    """Fail a job on the channel, without another try.
+
+    Its runner gave up, or its output has no verdict.
+    """
     if row.outcome is not None:
         _require_sender(row, move)
     else:
@@ -337,14 +368,14 @@ def failed(row: JobRow, move: Move) -> JobRow:
 
 
 def _processed(row: JobRow, move: Move) -> JobRow:
-    """Replace the stored outcome by the result that the adapter made of it."""
+    """Complete a job with the result that was read from its stored output."""
     _require_sender(row, move)
     require(move.data["judged"], "an outcome without a verdict")
     return let_go(row)._replace(state=JobState.COMPLETED, finished_at=move.at, admitted=True, reason=None, lost=None)
 
 
 def _require_sender(row: JobRow, move: Move) -> None:
-    """The move must name the delivery whose outcome is stored: the holder's, or the one that was lost."""
+    """Raise Illegal unless the move names the lease whose output is stored."""
     if row.state is JobState.FAILED:
         require_lost(row, move)
     else:
@@ -352,7 +383,7 @@ def _require_sender(row: JobRow, move: Move) -> None:
 
 
 def _unchanged(row: JobRow, move: Move) -> JobRow:
-    """A refused call is on record and moves nothing."""
+    """Leave the job as it is. The record only notes a refused call."""
     return row
 
 
@@ -379,9 +410,9 @@ _APPLY: dict[RecordType, Callable[[JobRow, Move], JobRow]] = {
 
 
 def apply(row: JobRow | None, move: Move) -> JobRow:
-    """The row this move leaves behind. Raises Illegal when the published rules refuse the move.
+    """Return the job's row after this move. Raises Illegal if the rules forbid the move.
 
-    `data` that lacks what its type needs raises KeyError, ValueError or TypeError: no server wrote it.
+    Raises KeyError, ValueError or TypeError if the move's `data` is malformed.
     """
     if move.type is RecordType.SUBMITTED:
         return submitted(row, move)
@@ -395,5 +426,5 @@ def apply(row: JobRow | None, move: Move) -> JobRow:
         return after
     if after.state not in MOVES[row.state]:
         raise Illegal(f"{row.state} may not become {after.state}")
-    # The thread's event number at that moment: "is what I read final yet?" has an answer.
+    # Note which of the thread's records finished the job.
     return after if after.state in OPEN else after._replace(closed_at_seq=move.n)

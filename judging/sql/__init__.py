@@ -1,8 +1,13 @@
-"""The SQL functions and triggers in force, one file each.
+"""The database's functions and triggers, with one file for each function.
 
-To change a rule, edit its file, and the Python rule that it repeats. After every migration `manage.py migrate` installs all
-files if any differs, and drops functions that have no file any more, so a change needs no migration of its own. Every audit compares the
-database with the files.
+queue/ picks, locks and writes jobs. matching/ decides which runner can take which job, and
+fallbacks/ does that for a pool's fallback. runners/ is about runners and fleets. guards/ has the
+triggers that refuse a change, and records/ has those that write a ledger record. needs.sql stays
+here, because a released migration reads it.
+
+To change a function, edit its file. That needs no migration: `manage.py migrate` installs all files
+again if any has changed, and drops functions without a file. Every audit compares the database with
+the files.
 """
 
 import hashlib
@@ -17,7 +22,7 @@ from psycopg.errors import InvalidFunctionDefinition
 
 FOLDER = Path(__file__).parent
 FOLDERS = [FOLDER]
-"""Other applications add theirs when they are loaded."""
+"""The folders of all apps. Other apps add theirs when they are loaded."""
 CLOCK = "judge_now"
 _NAME = re.compile(r"CREATE OR REPLACE FUNCTION (\w+)")
 _TRIGGER = re.compile(r"CREATE (?:OR REPLACE|CONSTRAINT) TRIGGER (\w+)[^;]*? ON (\w+)")
@@ -42,10 +47,10 @@ def files_in(folder: Path) -> list[Path]:
 
 
 def install(folder: Path = FOLDER, *, using: str = "default") -> None:
-    """Create every function and trigger of a folder, or replace it.
+    """Create or replace every function and trigger of a folder.
 
-    The functions that guard the ledger keep the search path of this moment: PostgreSQL's own names first, then the schema
-    that is migrated. A session's own tables and operators cannot take their place.
+    The functions that guard the ledger keep the search path that is set here. So a session's own
+    temporary tables and operators cannot take the place of ours.
     """
     with transaction.atomic(using=using), connections[using].cursor() as cursor:
         cursor.execute(
@@ -62,7 +67,10 @@ def install(folder: Path = FOLDER, *, using: str = "default") -> None:
 
 
 def follow_tables(folder: Path, *, table: str, using: str, sequences: tuple[str, ...] = (), **_: object) -> None:
-    """Install an app's functions after `migrate`. Without its first table, drop what its migrations leave behind."""
+    """Install an app's functions after `migrate`.
+
+    If the app's `table` is gone, drop them instead.
+    """
     if table in connections[using].introspection.table_names():
         _install_if_changed(folder, using=using)
         return
@@ -75,9 +83,11 @@ def follow_tables(folder: Path, *, table: str, using: str, sequences: tuple[str,
 
 
 def _install_if_changed(folder: Path, *, using: str) -> None:
-    """Making a trigger locks its table, which can deadlock with a process that is at work.
+    """Install a folder's files, unless the database has exactly these already.
 
-    So a comment on the first function says which files were installed, and what they made.
+    Creating a trigger locks its table, which can deadlock with a running server. So a comment on
+    the first function keeps a digest of the installed files and of the definitions that they
+    created.
     """
     files = "".join(file.read_text() for file in files_in(folder))
     first = _NAME.findall(files)[0]
@@ -95,7 +105,10 @@ def _install_if_changed(folder: Path, *, using: str) -> None:
 
 
 def _create(cursor: CursorWrapper, text: str, *, using: str) -> None:
-    """Run one file. A function whose answer got other columns is dropped first: PostgreSQL cannot replace it."""
+    """Run one file.
+
+    If a function's result has other columns now, drop it first, as PostgreSQL requires.
+    """
     try:
         with transaction.atomic(using=using):
             cursor.execute(text)
@@ -108,7 +121,7 @@ def _create(cursor: CursorWrapper, text: str, *, using: str) -> None:
 
 
 def _drop_others(cursor: CursorWrapper, texts: list[str]) -> None:
-    """Drop the functions of an earlier version that no file has now. Their names begin with the same word as ours."""
+    """Drop the functions with our prefix that no file defines any longer."""
     files = {name: text for text in texts for name in _NAME.findall(text)}
     word = next(iter(files)).partition("_")[0]
     cursor.execute(
@@ -117,22 +130,22 @@ def _drop_others(cursor: CursorWrapper, texts: list[str]) -> None:
         [f"{word}_"],
     )
     for signature, name, body in cursor.fetchall():
-        # A function that got other arguments was not replaced: its earlier form stands beside it, under the same name.
+        # If a function's arguments have changed, its old form still exists under the same name.
         if name not in files or body not in files[name]:
             cursor.execute(f"DROP FUNCTION {signature}")
 
 
 def altered() -> Iterator[tuple[str, str, str]]:
-    """Yield every function, trigger and view of the files that the database has otherwise: its kind, its name and what was found.
+    """Yield the kind, name and state of each function, trigger and view that differs from its file.
 
-    All but the clock: the ledger's records say what it showed.
+    The clock is left out, because tests replace it. The ledger's records show what it said.
     """
     with connection.cursor() as cursor:
         yield from altered_in(cursor)
 
 
 def altered_in(cursor: CursorWrapper | Cursor) -> Iterator[tuple[str, str, str]]:
-    """As `altered`, on any connection."""
+    """Do the same as `altered`, on any connection."""
     cursor.execute(_IN_FORCE)
     found = {(kind, name): text for kind, name, text in cursor.fetchall()}
     for text in [file.read_text() for folder in FOLDERS for file in files_in(folder)]:

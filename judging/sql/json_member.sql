@@ -1,4 +1,5 @@
--- The JSON text of the member at this path of a stored document. NULL if there is none, or if the document is not JSON.
+-- Return the JSON text at this path of a stored document. Return NULL if it is absent, or if the
+-- document is not JSON.
 CREATE OR REPLACE FUNCTION judge_json_member(p_document text, VARIADIC p_path text[]) RETURNS text
 LANGUAGE plpgsql IMMUTABLE AS $$
 BEGIN

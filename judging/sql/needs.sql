@@ -1,10 +1,14 @@
--- What a job needs of a runner besides its lane's type and pools.
+-- Return a job's "needs": what it requires of a runner, besides its lane's problem type and pools.
 --
--- Needs are one text: the id of the problem's version, a space, and the submission's language. A claimable thread keeps those of
--- its next job in an index, so that a claim steps over all jobs with the same needs at once.
--- For a program of the jury's own, a star stands in the place of the space (is_of_jury.sql).
--- After a runner had too little memory for the job, the text ends with MIB and the room that it asks for (least_room.sql).
--- A job that waits for a missing file has needs of its own, which keep it from every runner (is_held.sql).
+-- The needs are one text, so that an index can group waiting jobs by it. A claim then skips all
+-- jobs with unsuitable needs in one step. The id of the problem's version takes the first 36
+-- characters.
+--
+-- <version> cpp: a team's program in that language
+-- <version>*cpp: a program of the jury's (is_of_jury.sql)
+-- <version> cppMIB600: the same after a runner had too little memory (least_room.sql)
+-- <version>*GENERATING: a job that generates tests in a way that old runners do not know
+-- <version>*MISSING: a job that waits for a missing file, which no runner may take (is_held.sql)
 CREATE OR REPLACE FUNCTION judge_needs(p_job uuid) RETURNS text LANGUAGE plpgsql STABLE AS $$
 DECLARE
     job record;
@@ -16,15 +20,15 @@ BEGIN
     SELECT j.version_id, j.fence, s.props, s.author, l.problem_type INTO job
         FROM judging_job j JOIN judging_submission s ON s.id = j.submission_id JOIN judging_lane l ON l.id = j.lane_id WHERE j.id = p_job;
     IF job.fence > 0 THEN
-        -- Through JSON, because an early migration calls this function before the columns exist.
+        -- Read the columns through JSON, because an early migration calls this before they exist.
         SELECT coalesce('MIB' || max((to_jsonb(d)->>'needs_mib')::integer), ''), bool_or(to_jsonb(d)->>'missed_at' IS NOT NULL)
             INTO room, misses_file FROM judging_delivery d WHERE d.job_id = p_job;
         IF misses_file THEN
             RETURN job.version_id || '*MISSING';
         END IF;
     END IF;
-    -- A job that generates tests needs only its type, unless its plan is too new for some runners. Nobody can judge its version,
-    -- so the needs say what the job does, in capitals, which no language has.
+    -- Any runner of this type can generate tests, unless the package uses newer features. The word
+    -- is in capitals, so it cannot be the name of a language.
     IF job.problem_type = 'generate-tests@1' THEN
         IF EXISTS (SELECT 1 FROM judging_versionfacts f WHERE f.version_id = job.version_id
                 AND f.features && '{recipes,function-calls,hidden-code,eval-macro}') THEN

@@ -1,5 +1,6 @@
--- The one clock that decides who owns a job, a token or a nonce.
+-- Return the time that decides when leases, tokens and challenges expire. Tests replace this
+-- function.
 --
--- clock_timestamp() and not now(): now() is the start of the transaction, and a transaction that waited for a lock would
--- write an earlier time than the record before it. Tests replace this function with a clock that they can move.
+-- It is clock_timestamp(), because now() is the start of the transaction. After waiting for a lock,
+-- now() could be earlier than the previous ledger record.
 CREATE OR REPLACE FUNCTION judge_now() RETURNS timestamptz LANGUAGE sql VOLATILE AS 'SELECT clock_timestamp()';

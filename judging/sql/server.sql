@@ -1,5 +1,8 @@
--- Name this database cluster and its timeline: a restored dump and a promoted standby have another name. The name is empty
--- where the role may not call the control functions, or a managed service such as Aurora refuses them.
+-- Return a name for this database cluster and its timeline. A restored dump or a promoted standby
+-- has another name.
+--
+-- The name is empty if the role may not call the control functions, or a managed service such as
+-- Aurora refuses them.
 CREATE OR REPLACE FUNCTION judge_server() RETURNS text LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (SELECT s.system_identifier || '/' || c.timeline_id FROM pg_control_system() s, pg_control_checkpoint() c);

@@ -79,7 +79,7 @@ def test_closing_tells_everyone(lane, heard):
 
 
 def test_past_so_many_kinds_everyone_is_told(lane, heard, monkeypatch):
-    monkeypatch.setattr(sys.modules["judging.queue.lanes.routing"], "_KINDS", 0)
+    monkeypatch.setattr(sys.modules["judging.queue.lanes.routing"], "MOST_KINDS", 0)
 
     queue.reroute([lane.id], pools=["room-b"])
 

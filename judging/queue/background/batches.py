@@ -1,4 +1,4 @@
-"""Apply one act to many items, some at a time and each in a transaction of its own."""
+"""Apply an action to many items, so that one failing item does not stop the others."""
 
 from collections.abc import Callable, Iterable
 from typing import TypeVar
@@ -15,7 +15,11 @@ T = TypeVar("T")
 
 
 def some_of(batches: Iterable[T], step: Callable[[T, int], int], *, most: int) -> int:
-    """Take the step for one batch after the other, until so much was done; how much was. A step is told how much is left."""
+    """Call `step` for one batch after another, until `most` items are done.
+
+    Return how many were done. `step` is told how many items it may still do, and returns how many
+    it did.
+    """
     done = 0
     for batch in batches:
         done += step(batch, most - done)
@@ -25,7 +29,10 @@ def some_of(batches: Iterable[T], step: Callable[[T, int], int], *, most: int) -
 
 
 def each_safely(items: Iterable[T], act: Callable[[T], bool], *, of: str) -> int:
-    """To how many of these the act was done. One that fails is logged, as one `of` those, and left; the next one goes on."""
+    """Apply `act` to each item, and return how often it returned True.
+
+    A failure is logged and skipped. `of` names the work in the log.
+    """
     return sum(_safely(item, act, of) for item in items)
 
 
@@ -43,7 +50,7 @@ def _safely(item: T, act: Callable[[T], bool], of: str) -> bool:
 
 
 def ended(job: UUID, *, by: str, reason: str) -> bool:
-    """Cancel a job; False when it is over already."""
+    """Cancel a job. Return False if it had ended already."""
     try:
         cancel(job, by=by, reason=reason)
     except (JobStateWrong, NotFound):

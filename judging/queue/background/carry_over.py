@@ -1,8 +1,8 @@
-"""carry_over: a waiting job is replaced by an attempt at the present version.
+"""Replace a waiting job by a new attempt at the present version of its problem.
 
-The queue's contract lets a job keep its version, unless that lacks tests or a time limit, or its lane
-is held, or the jury rejudges.
-The new attempt keeps the class and the place of the old one, and its part in a rejudging.
+A job normally keeps its version. It is carried over if that version lacks tests or a time limit, if
+its lane is held, or if the jury rejudges. The new attempt keeps the old one's priority, its place
+in the queue and its part in a rejudging.
 """
 
 from functools import partial
@@ -10,7 +10,16 @@ from uuid import UUID
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
-from judging.models import ItemState, Job, Lane, RejudgingItem, RejudgingState, Submission, facts_of, present_versions
+from judging.models import (
+    ItemState,
+    Job,
+    Lane,
+    RejudgingItem,
+    RejudgingState,
+    Submission,
+    facts_of,
+    present_versions,
+)
 from judging.models.carried import HAS_LIMIT, HAS_TESTS, IS_REJUDGED
 from judging.models.facts import versions_without_tests
 from judging.models.present import HAS_TIME_LIMIT, lanes_without_tests, present_version_id
@@ -28,7 +37,7 @@ QUEUED = "it waits to be judged anyway"
 
 
 def carry_over(most: int = CHUNK) -> int:
-    """Replace at most so many jobs for each cause, in the order of the queue, and return their number."""
+    """Carry over at most `most` jobs for each cause, in the queue's order. Return their number."""
     with one_read():
         with_tests = _have_tests_now(most)
         with_limit = _have_limit_now(most)
@@ -40,6 +49,7 @@ def carry_over(most: int = CHUNK) -> int:
 
 
 def _have_tests_now(most: int) -> list[UUID]:
+    """Return the jobs that wait for tests, although a later version has them."""
     versions = list(versions_without_tests().values_list("id", flat=True))
     stranded = Job.objects.filter(state=JobState.QUEUED, admitted=False, version__in=versions)
     if not stranded.exists():
@@ -50,7 +60,7 @@ def _have_tests_now(most: int) -> list[UUID]:
 
 def _have_limit_now(most: int) -> list[UUID]:
     """Return the jobs that wait for a time limit (judging/sql/matching/fits.sql), although a later version has brought one."""
-    # A lane rests while all its waiting jobs are behind running ones.
+    # A lane is marked as idle while all of its waiting jobs are behind running ones.
     in_use = Q(active=True) | Q(id__in=Job.objects.filter(state=JobState.RUNNING).values("lane"))
     without_limit = Lane.objects.filter(in_use, problem__versions__facts__needs_time_limit=True).exclude(HAS_TIME_LIMIT)
     ready = []
@@ -95,8 +105,9 @@ def _replace(job: UUID, *, reason: str) -> bool:
         locked = lock_job(job)
         row = locked.jobs[job]
         waiting = superseded_by_new(locked.jobs.values(), submission=row.submission)
-        # The heir replaces every attempt at the submission that waits. So leave an earlier one that
-        # has its turn first: it is judged, or carried over itself. One behind this job would wait for ever.
+        # The new attempt replaces all waiting attempts at the submission. So do nothing if an
+        # earlier one comes first, because that one is judged or carried over itself. Later attempts
+        # must be replaced now, or they would wait behind this job for ever.
         up_to_it = [attempt for attempt in waiting if attempt.place <= row.place]
         # Another sweep or an operator may also have ended the job before the lock.
         if head_of(up_to_it).job != job:
@@ -107,7 +118,7 @@ def _replace(job: UUID, *, reason: str) -> bool:
 
 
 def replace_waiting(locked: LockedThread, waiting: list[JobRow], *, reason: str) -> None:
-    """Replace a submission's waiting attempts by one, in the place of the first."""
+    """Replace a submission's waiting attempts by a single new one, at the first one's place in the queue."""
     row = waiting[0]
     submission = Submission.objects.get(id=row.submission)
     heir = new_id()
@@ -122,8 +133,8 @@ def replace_waiting(locked: LockedThread, waiting: list[JobRow], *, reason: str)
         priority=Priority(row.priority),
         place=row.place,
     )
-    # A first verdict must depend on neither Apply nor Discard.
-    # So the heir is in a rejudging only if they all were, and on hold only if they all were.
+    # A submission's first verdict must not depend on whether a rejudging is applied or discarded.
+    # So the new attempt belongs to a rejudging, or is on hold, only if all replaced ones were.
     items = RejudgingItem.objects.filter(job__in=[each.id for each in waiting])
     is_held = dict(items.values_list("job", "aside"))
     outside = [each for each in waiting if each.id not in is_held]

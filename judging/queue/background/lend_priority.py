@@ -1,11 +1,20 @@
-"""lend_priority: a job that generates tests has the class of the most urgent work that waits for them, and no longer than that."""
+"""Give a job that generates tests the priority of the most urgent work that waits for those tests."""
 
 from functools import partial
 from uuid import UUID
 
 from django.db.models import Exists, Min, OuterRef
 
-from judging.models import ItemState, Job, Lane, LedgerRecord, Rejudging, RejudgingItem, RejudgingState, present_versions
+from judging.models import (
+    ItemState,
+    Job,
+    Lane,
+    LedgerRecord,
+    Rejudging,
+    RejudgingItem,
+    RejudgingState,
+    present_versions,
+)
 from judging.models.facts import versions_without_tests
 from judging.queue.background.batches import each_safely
 from judging.queue.lock import lock_job
@@ -18,7 +27,10 @@ NOT_WAITED_FOR = "that work waits for it no longer"
 
 
 def lend_priority() -> int:
-    """Give each open job that generates tests the class that it is due, and return how many changed."""
+    """Raise or restore the priority of each open job that generates tests.
+
+    Return how many changed.
+    """
     with one_read():
         lanes = list(Lane.objects.filter(problem_type=GENERATING_TYPE).values_list("id", flat=True))
         jobs = list(Job.objects.filter(lane__in=lanes, state__in=OPEN).select_related("version"))
@@ -27,7 +39,7 @@ def lend_priority() -> int:
 
 
 def _most_urgent_waiter(job: Job) -> int:
-    """Return the class of the most urgent job or rejudging that goes on when this job's tests are there."""
+    """Return the priority of the most urgent job or rejudging that waits for this job's tests."""
     of_problem = Lane.objects.filter(problem=job.version.problem_id).exclude(problem_type=GENERATING_TYPE)
     lanes = [lane for lane, version in present_versions(of_problem).items() if version.id == job.version_id]
     waiting = Job.objects.filter(lane__in=lanes, state=JobState.QUEUED, version__in=versions_without_tests())
@@ -53,7 +65,7 @@ def _settle(wanted: dict[UUID, int], job: UUID) -> bool:
 
 
 def _own_priority(job: UUID) -> int:
-    """Return the class that a job was opened with, or that an operator last gave it."""
+    """Return the priority that a job was opened with, or that an operator last gave it."""
     chosen = LedgerRecord.objects.filter(job=job, type__in=[RecordType.SUBMITTED, RecordType.PRIORITISED])
     last = chosen.exclude(type=RecordType.PRIORITISED, actor="system").latest("n")
     return int(last.data["priority"])

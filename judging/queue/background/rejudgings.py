@@ -1,7 +1,7 @@
-"""work_off: open and end the attempts of live rejudgings, each in a transaction of its own. Every sweep calls it.
+"""Open the attempts that rejudgings ask for, and cancel those of cancelled rejudgings.
 
-An item and its job change in one transaction under the thread's lock, so that any number of workers may die anywhere:
-each item is opened once.
+A rejudging has an item for each attempt. An item and its job change in one transaction, under the
+thread's lock. So each item is opened exactly once, even if workers overlap or crash.
 """
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
@@ -24,7 +24,10 @@ WITHDRAWN = "the submission was withdrawn"
 
 
 def work_off(most: int = CHUNK) -> int:
-    """Open and end at most this many attempts; how many there were. Nothing left to do: 0."""
+    """Open or cancel at most `most` attempts, and return their number.
+
+    It is 0 when nothing is left to do.
+    """
     with one_read():
         live = list(Rejudging.objects.filter(state__in=[RejudgingState.WORKING, RejudgingState.CANCELLING]).order_by("created_at"))
     return some_of(live, _step, most=most)
@@ -38,16 +41,25 @@ def _open_some(batch: Rejudging, most: int) -> int:
     with one_read():
         ready = list(_ready(batch).values_list("id", flat=True)[:most])
     opened = each_safely(ready, open_item, of="rejudging")
-    if not ready or batch.aside:  # results on hold can be applied as soon as the last verdict comes, maybe before the next sweep
+    # Results on hold can be applied as soon as the last verdict comes, which may be before our next run.
+    if not ready or batch.aside:
         _close_if_whole(batch)
     return opened
 
 
 def _ready(batch: Rejudging) -> QuerySet[RejudgingItem]:
-    """Return the items whose submission's run before them is over, and what a cancelled rejudging opened of it too."""
-    held_up = RejudgingItem.objects.filter(rejudging=batch, submission=OuterRef("submission"), run=OuterRef("run") - 1).filter(
-        Q(state=ItemState.WAITING) | Exists(Job.objects.filter(id=OuterRef("job"), state__in=OPEN))
+    """Return the items that can be opened now.
+
+    An item waits for the previous repeat of its submission, and for the queued jobs of that
+    submission that a cancelled rejudging has yet to end.
+    """
+    previous = RejudgingItem.objects.filter(
+        rejudging=batch,
+        submission=OuterRef("submission"),
+        run=OuterRef("run") - 1,
     )
+    has_open_job = Exists(Job.objects.filter(id=OuterRef("job"), state__in=OPEN))
+    held_up = previous.filter(Q(state=ItemState.WAITING) | has_open_job)
     ending = RejudgingItem.objects.filter(
         Exists(Job.objects.filter(id=OuterRef("job"), state=JobState.QUEUED)),
         submission=OuterRef("submission"),
@@ -60,13 +72,14 @@ def _ready(batch: Rejudging) -> QuerySet[RejudgingItem]:
 
 
 def open_item(item: int) -> bool:
-    """Open the attempt that an item wants, or skip it with a note; whether this call settled it."""
+    """Open an item's attempt, or skip the item with a note. Return True if this call did either."""
     with one_transaction():
         thread = RejudgingItem.objects.filter(id=item, state=ItemState.WAITING).values_list("submission__thread", flat=True).first()
         if thread is None:
             return False
         locked = lock_thread(thread)
-        # After the lock, and under the item's own: another transaction may have opened the attempt or cancelled the rejudging.
+        # Read again under both locks. Another transaction may have opened the attempt or cancelled
+        # the rejudging.
         waiting = RejudgingItem.objects.select_for_update(of=("self",)).select_related("rejudging", "submission")
         row = waiting.filter(id=item, state=ItemState.WAITING, rejudging__state=RejudgingState.WORKING).first()
         if row is None:
@@ -78,15 +91,18 @@ def open_item(item: int) -> bool:
 
 
 def _settle(locked: LockedThread, row: RejudgingItem) -> dict[str, object]:
-    """See that the present version judges the submission next, and return the item's new values."""
+    """Make sure that the present version judges the submission next.
+
+    Return the item's new columns.
+    """
     submission = row.submission
     if submission.deleted_at is not None:
         return {"state": ItemState.SKIPPED, "note": WITHDRAWN}
     waiting = superseded_by_new(locked.jobs.values(), submission=submission.id)
     if not waiting:
         return _opened(locked, row)
-    # A waiting job stays outside the rejudging, so that Discard and Undo cannot take its verdict.
-    # That verdict counts only if no later attempt has overtaken it.
+    # A waiting job stays outside the rejudging, so that Discard and Undo cannot remove its verdict.
+    # That verdict counts only if the job is the last attempt, so otherwise it is replaced.
     last, present = waiting[-1], present_version(submission.lane)
     assert present is not None
     if last.version != present.id or last.attempt < submission.attempts:
@@ -105,25 +121,42 @@ def _opened(locked: LockedThread, row: RejudgingItem) -> dict[str, object]:
         urgent, chosen = False, Priority.URGENT
     # The operator's words stay with the rejudging. They can name a team, or another organizer's contest.
     reason = f"rejudging {batch.id}" if batch.by.startswith("user:") else batch.reason
-    open_job(locked, row.submission, job=job, attempt=attempt, urgent=urgent, actor=batch.by, reason=reason, priority=chosen)
+    open_job(
+        locked,
+        row.submission,
+        job=job,
+        attempt=attempt,
+        urgent=urgent,
+        actor=batch.by,
+        reason=reason,
+        priority=chosen,
+    )
     return {"state": ItemState.OPENED, "job": job, "before": before.job if before else None}
 
 
 def _close_if_whole(batch: Rejudging) -> None:
-    """Every attempt was opened or skipped: the results now count as they come, or wait to be applied."""
+    """Close a rejudging once each item is opened or skipped.
+
+    Results on hold then wait to be applied.
+    """
     left = RejudgingItem.objects.filter(rejudging=OuterRef("id"), state=ItemState.WAITING)
     state = RejudgingState.OPEN if batch.aside else RejudgingState.DONE
     with one_transaction():
-        # A statement that waits for this lock would not see the items that joined meanwhile.
+        # Lock first. An UPDATE that waited for the lock would not see items that were added
+        # meanwhile.
         Rejudging.objects.select_for_update(no_key=True).get(id=batch.id)
         Rejudging.objects.filter(~Exists(left), id=batch.id, state=RejudgingState.WORKING).update(state=state)
 
 
 def _end_some(batch: Rejudging, most: int) -> int:
-    """End what a cancelled rejudging opened: all of it where results are on hold, else what no runner holds."""
+    """Cancel the jobs of a cancelled rejudging.
+
+    Running jobs are cancelled only if their results are on hold.
+    """
     states = OPEN if batch.aside else {JobState.QUEUED}
     with one_read():
-        jobs = list(Job.objects.filter(id__in=batch.items.filter(job__isnull=False).values("job"), state__in=states)[:most])
+        opened = batch.items.filter(job__isnull=False).values("job")
+        jobs = list(Job.objects.filter(id__in=opened, state__in=states)[:most])
     by, reason = batch.settled_by or batch.by, "the rejudging was cancelled"
     each_safely([job.id for job in jobs], lambda job: ended(job, by=by, reason=reason), of="rejudging")
     if not jobs:

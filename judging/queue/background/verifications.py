@@ -1,6 +1,7 @@
-"""verify: send in, compare and end the submissions of verifications, each in a transaction of its own. Every sweep calls it.
+"""Verify problem versions: submit the jury's solutions, and compare their verdicts with the expected ones.
 
-An item and its job change in one transaction, so that any number of workers may die anywhere: each is sent in once.
+A verification has an item for each solution. An item and its job change in one transaction. So each
+solution is submitted exactly once, even if workers overlap or crash.
 """
 
 from typing import Any
@@ -12,14 +13,30 @@ from django.db.models import Exists, Func, OuterRef, Q, QuerySet
 
 from judging.files import open_file
 from judging.json_documents import compact
-from judging.models import Attachment, Job, PromiseState, Result, Verification, VerificationItem, VerificationState
+from judging.models import (
+    Attachment,
+    Job,
+    PromiseState,
+    Result,
+    Verification,
+    VerificationItem,
+    VerificationState,
+)
 from judging.queue.background.batches import each_safely, ended, some_of
 from judging.queue.public_reasons import public_reason
 from judging.queue.submit import NewSubmission, SourceFile, submit_within
 from judging.rules.states import OPEN, JobState
 from judging.transactions import one_read, one_transaction
 from judging.verification import checker_trial, wrong_programs
-from judging.verification.expected import bound_ms, fallback_language, may_lose_points, must_pass, not_kept, timed_tests, tries_both_pythons
+from judging.verification.expected import (
+    bound_ms,
+    fallback_language,
+    may_lose_points,
+    must_pass,
+    not_kept,
+    timed_tests,
+    tries_both_pythons,
+)
 from judging.verification.languages import declared_languages, runners_for
 from judging.verification.progress import IS_CHECK, MOST_MS, slowest_ms
 from runners.agent.rules.inferred_limit import EVERY_TEST
@@ -32,19 +49,22 @@ MOST_NOTE = 2000
 GONE = "its result is gone"
 NOT_COMPARED = "judged, but what its runner left could not be read"
 TURN = 10_000
-"""How many later jobs go before a solution that is one step less urgent. That is more than any import brings."""
+"""A solution lets this many later jobs pass for each step of `_turn`. No import brings more."""
 _ALL_LACK = "SELECT bool_and(u.fits = 'language') FROM judge_runners_for(%s, %s) u WHERE u.approved"
 
 
 def verify(most: int = CHUNK) -> int:
-    """Send in, compare and end at most this many; how many there were. Nothing left to do: 0."""
+    """Submit, compare or cancel at most `most` items, and return their number.
+
+    It is 0 when nothing is left to do.
+    """
     with one_read():
         live = list(Verification.objects.filter(state__in=[VerificationState.WORKING, VerificationState.CANCELLING]).order_by("created_at"))
     return some_of(live, _step, most=most)
 
 
 def end_cancelled(verification: UUID) -> None:
-    """Do now what the next sweeps would do for a cancelled verification, so that another can begin."""
+    """End a cancelled verification without waiting for the reaper, so that another can begin."""
     with one_read():
         batch = Verification.objects.filter(id=verification, state=VerificationState.CANCELLING).first()
         most = batch.items.count() if batch else 0
@@ -68,7 +88,7 @@ def _work(batch: Verification, most: int) -> int:
 
 
 def _skip_unfit(batch: Verification) -> int:
-    """Skip the waiting submissions in a language that no runner has. The runners may have changed since they were sent in."""
+    """Skip the waiting solutions in a language that no runner has any longer."""
     with one_read():
         is_queued = Exists(Job.objects.filter(id=OuterRef("job"), state=JobState.QUEUED))
         queued = list(batch.items.filter(is_queued, state=PromiseState.SENT))
@@ -95,18 +115,22 @@ def _lacking(language: str) -> str:
 
 
 def _judged(batch: Verification) -> QuerySet[VerificationItem, int]:
-    """Items sent in whose job is over; one whose row was removed was over long ago.
+    """Return the submitted items whose job has ended, or was even pruned.
 
-    A job that failed because contact was lost is not while what its runner sent after all waits to become its result.
+    A failed job has not ended while its runner's late output is still to be read.
     """
     open_still = Job.objects.filter(Q(state__in=OPEN) | Q(outcome__isnull=False), id=OuterRef("job"))
     return batch.items.filter(~Exists(open_still), state=PromiseState.SENT).values_list("id", flat=True)
 
 
 def send_in(item: int) -> bool:
-    """Submit what an item wants judged, or skip it if no runner has its language; whether this call did it."""
+    """Submit an item's solution, or skip it if no runner has its language.
+
+    Return True if this call did either.
+    """
     with one_transaction():
-        # The item's row before the thread's: no other transaction can know of a thread that begins here.
+        # The item can be locked before the thread, because no other transaction knows the new
+        # thread yet.
         row = _locked().filter(id=item, state=PromiseState.WAITING, verification__state=VerificationState.WORKING).first()
         if row is None:
             return False
@@ -126,7 +150,10 @@ def _locked() -> QuerySet[VerificationItem]:
 
 
 def _choose_language(row: VerificationItem) -> bool:
-    """Settle the language of a submission that suits two. Return False while the lane has no runner to go by."""
+    """Choose the language of a solution that suits two.
+
+    Return False while the lane has no runner.
+    """
     fallback = fallback_language(row.promise)
     if not fallback:
         return True
@@ -138,7 +165,7 @@ def _choose_language(row: VerificationItem) -> bool:
 
 
 def _submission(row: VerificationItem) -> NewSubmission:
-    """The jury's: it has no author."""
+    """Describe an item's submission. It has no author, because it is the jury's."""
     batch = row.verification
     files = row.files.select_related("file").order_by("position")
     return NewSubmission(
@@ -146,15 +173,20 @@ def _submission(row: VerificationItem) -> NewSubmission:
         version=batch.version_id,
         files=tuple(SourceFile(each.role, each.file_name, each.file_id, each.file.sha256) for each in files),
         organization=batch.version.problem.organization,
-        props=compact({"type": batch.lane.problem_type, "language": row.language}, most_bytes=settings.LIMITS.opaque_bytes),
+        props=compact(
+            {"type": batch.lane.problem_type, "language": row.language},
+            most_bytes=settings.LIMITS.opaque_bytes,
+        ),
         lets_pass=TURN * _turn(row),
     )
 
 
 def _turn(row: VerificationItem) -> int:
-    """Return 0 for what a new problem's submissions wait for, 1 for what its limit or its default Python waits for, else 2.
+    """Return how urgent a solution is, so that slow solutions do not hold up other problems.
 
-    So a slow solution of one problem does not hold up the other problems.
+    0: teams' submissions to a new problem wait for it.
+    1: the problem's time limit or default Python depends on it.
+    2: any other solution.
     """
     first_solution = row.verification.items.exclude(IS_CHECK).first()
     if row.name == checker_trial.NAME or row == first_solution:
@@ -164,13 +196,16 @@ def _turn(row: VerificationItem) -> int:
 
 
 def compare(item: int) -> bool:
-    """Write down whether an item's job found what was expected; whether this call did it. Raises StorageUnavailable."""
+    """Store whether an item got the expected verdict.
+
+    Return True if this call did. Raises StorageUnavailable.
+    """
     with one_read():
         row = VerificationItem.objects.select_related("verification__lane", "verification__version__problem").get(id=item)
-        told = _compared(row, row.job)
-        other = _python_to_try(row) if told["found"] else ""
+        columns = _compared(row, row.job)
+        other = _python_to_try(row) if columns["found"] else ""
         if row.first_job:
-            told = _better_try(row, told)
+            columns = _better_try(row, columns)
     with one_transaction():
         locked = _locked().filter(id=item, state=PromiseState.SENT, job=row.job).first()
         if locked is None:
@@ -178,19 +213,24 @@ def compare(item: int) -> bool:
         if other and locked.verification.state == VerificationState.WORKING:
             locked.language = other
             receipt = submit_within(_submission(locked), actor=locked.verification.by)
-            told = {"language": other, "first_job": row.job, "job": receipt.job, "submission": receipt.submission}
-        VerificationItem.objects.filter(id=item).update(**told)
+            columns = {
+                "language": other,
+                "first_job": row.job,
+                "job": receipt.job,
+                "submission": receipt.submission,
+            }
+        VerificationItem.objects.filter(id=item).update(**columns)
     return True
 
 
 def _compared(row: VerificationItem, job_id: UUID | None) -> dict[str, Any]:
-    """Return what one job of an item has shown, by the item's columns."""
+    """Return the item's columns as they follow from one of its jobs."""
     assert job_id is not None
     job = Job.objects.filter(id=job_id).first()
     result = Result.objects.filter(job=job_id).first()
-    left = _left(result.token) if result and result.verdict else {}
-    state, found, note = _outcome(row, job, result, left)
-    bound = _bound_ms(row, result, left.get("details")) if result and found else None
+    files = _files_of(result.token) if result and result.verdict else {}
+    state, found, note = _outcome(row, job, result, files)
+    bound = _bound_ms(row, result, files.get("details")) if result and found else None
     return {"state": state, "found": found, "note": note[:MOST_NOTE], "bound_ms": bound}
 
 
@@ -204,7 +244,7 @@ def _bound_ms(row: VerificationItem, result: Result, details: bytes | None) -> f
 
 
 def _python_to_try(row: VerificationItem) -> str:
-    """Return the Python in which a solution has yet to be tried; empty if there is none, or if no runner has it."""
+    """Return the other Python if the solution has yet to be tried in it, and a runner has it."""
     if row.first_job or not tries_both_pythons(row.promise):
         return ""
     other = _other_python(row)
@@ -220,7 +260,7 @@ def _better_try(row: VerificationItem, second: dict[str, Any]) -> dict[str, Any]
     """Return the columns of a solution that was tried in both Pythons. Its first try counts, unless only the second has passed."""
     first, first_language = _compared(row, row.first_job), _other_python(row)
     tries = {first_language: first, row.language: second}
-    passed_in = [language for language, told in tries.items() if _has_passed(row, told)]
+    passed_in = [language for language, columns in tries.items() if _has_passed(row, columns)]
     first_job = Job.objects.filter(id=row.first_job).first() if row.first_job else None
     if passed_in == [row.language] or first_job is None:
         return second | {"passed_in": passed_in}
@@ -229,22 +269,22 @@ def _better_try(row: VerificationItem, second: dict[str, Any]) -> dict[str, Any]
     return first | {"passed_in": passed_in if second["found"] else []}
 
 
-def _has_passed(row: VerificationItem, told: dict[str, Any]) -> bool:
-    is_accepted = told["found"] == Verdict.ACCEPTED or may_lose_points(row.promise)
-    return is_accepted and told["state"] == PromiseState.KEPT
+def _has_passed(row: VerificationItem, columns: dict[str, Any]) -> bool:
+    is_accepted = columns["found"] == Verdict.ACCEPTED or may_lose_points(row.promise)
+    return is_accepted and columns["state"] == PromiseState.KEPT
 
 
-def _outcome(row: VerificationItem, job: Job | None, result: Result | None, left: dict[str, bytes]) -> tuple[PromiseState, str, str]:
+def _outcome(row: VerificationItem, job: Job | None, result: Result | None, files: dict[str, bytes]) -> tuple[PromiseState, str, str]:
     if result is None or not result.verdict:
         state, found, note = _without_verdict(job, result)
         return state, found, checker_trial.without_verdict(note) if row.name == checker_trial.NAME else note
     if row.name == checker_trial.NAME:
         return checker_trial.outcome(result.verdict, result.props)
     if wrong_programs.is_beside_grader(row.name):
-        return wrong_programs.outcome(row.name, result, left.get("log", b""))
+        return wrong_programs.outcome(row.name, result, files.get("log", b""))
     if row.name.startswith(wrong_programs.PREFIX):
         return wrong_programs.outcome(row.name, result)
-    faults = not_kept(row.promise, result.verdict, left.get("details"), left.get("log"))
+    faults = not_kept(row.promise, result.verdict, files.get("details"), files.get("log"))
     if faults:
         if result.verdict == Verdict.TIME_LIMIT and not row.first_job and row.language == fallback_language(row.promise):
             faults.append("it ran without PyPy, which the format's own tools use")
@@ -259,36 +299,39 @@ def _points_in_words(result: Result) -> str:
 
 
 def _without_verdict(job: Job | None, result: Result | None) -> tuple[PromiseState, str, str]:
-    """Return the end of an attempt without a verdict. A failed job counts against the package or the machines, a cancelled one does not."""
+    """Return the state, verdict and note of an item whose job brought no verdict.
+
+    A failed job breaks the verification. A cancelled job does not.
+    """
     why = (job.reason if job else "") or ""
     if job and result and result.runner_id and result.failure_reason:
-        # Observers read this, and the result can have a judge's words.
+        # Observers can read the note, and the result's reason may quote a judge's messages.
         why = public_reason(result.failure_reason, job=job.id, runner=result.runner_id)
     if job is None or job.state == JobState.FAILED:
         return PromiseState.BROKEN, "", f"given up: {why or GONE}"
     return PromiseState.ENDED, "", why or str(job.state)
 
 
-def _left(token: UUID) -> dict[str, bytes]:
-    """Return what the delivery with the verdict left, if it is not larger than anybody would need."""
+def _files_of(token: UUID) -> dict[str, bytes]:
+    """Return the details and the log that are attached to a lease, unless they are too large."""
     found = {}
-    left = Attachment.objects.filter(delivery=token, name__in=["details", "log"], file__size_bytes__lte=MOST_READ)
-    for item in left.select_related("file"):
+    attached = Attachment.objects.filter(delivery=token, name__in=["details", "log"])
+    for item in attached.filter(file__size_bytes__lte=MOST_READ).select_related("file"):
         with open_file(item.file) as content:
             found[item.name] = content.read(MOST_READ)
     return found
 
 
 def _close_if_whole(batch: Verification) -> None:
-    """Each item was compared, or never will be."""
-    left = VerificationItem.objects.filter(verification=OuterRef("id"), state__in=[PromiseState.WAITING, PromiseState.SENT])
+    """Mark a verification as done once no item is waiting or being judged."""
+    unsettled = VerificationItem.objects.filter(verification=OuterRef("id"), state__in=[PromiseState.WAITING, PromiseState.SENT])
     with one_transaction():
-        whole = Verification.objects.filter(~Exists(left), id=batch.id, state=VerificationState.WORKING)
+        whole = Verification.objects.filter(~Exists(unsettled), id=batch.id, state=VerificationState.WORKING)
         whole.update(state=VerificationState.DONE, settled_at=Func(function="judge_now"))
 
 
 def _end_some(batch: Verification, most: int) -> int:
-    """Cancel the open attempts of a cancelled verification, also those that a runner holds: their verdicts are not needed."""
+    """Cancel the open jobs of a cancelled verification, including running ones."""
     with one_read():
         jobs = list(Job.objects.filter(lane=batch.lane_id, state__in=OPEN).values_list("id", flat=True)[:most])
     by, reason = batch.settled_by or batch.by, f"the verification was cancelled: {batch.reason}"

@@ -1,4 +1,7 @@
-"""PURE: how the iterations of a run become a verdict."""
+"""Read a verdict from the output of a run.
+
+Each problem chooses one adapter. This module is pure.
+"""
 
 import math
 from collections.abc import Callable, Iterator
@@ -38,11 +41,11 @@ class Verdict:
 
 
 class Unreadable(ValueError):
-    """The output makes no result; the words say why. They become public, so they never quote it."""
+    """The output has no verdict. The message becomes public, so it must never quote the output."""
 
 
 def verdict_of(document: bytes, *, adapter: str, limits: Limits) -> Verdict:
-    """Return what an output document says under an adapter. Raises Unreadable."""
+    """Return the verdict that an adapter reads from an output document. Raises Unreadable."""
     try:
         output = msgspec.json.decode(document, type=Output)
     except (msgspec.MsgspecError, ValueError) as error:
@@ -54,7 +57,11 @@ def verdict_of(document: bytes, *, adapter: str, limits: Limits) -> Verdict:
 
 
 def by_json(results: list[Iteration], limits: Limits) -> Verdict:
-    """The first JSON object with a verdict: iteration by iteration in its files by path, its stdout, stdout's end."""
+    """Read the first JSON object that has a verdict.
+
+    Each iteration is searched in turn: its files in the order of their paths, then stdout, then the
+    end of stdout.
+    """
     fault = "no JSON object with a verdict was found in the files or in stdout"
     for iteration in results:
         for text in _texts(iteration):
@@ -69,14 +76,14 @@ def by_json(results: list[Iteration], limits: Limits) -> Verdict:
 
 
 def _unless_killed(found: Verdict, exit_code: int) -> Verdict:
-    """A killed judge's last line can be about one test only."""
+    """Refuse Accepted from a judge that was killed, because its last line may be about one test only."""
     if found.verdict == ACCEPTED and (exit_code < 0 or exit_code in SIGNAL_CODES):
         raise Unreadable(f"the container was killed by a signal (exit code {exit_code}), so it accepts nothing")
     return found
 
 
 def by_exit_code(results: list[Iteration], limits: Limits) -> Verdict:
-    """Accepted when every iteration ended with zero."""
+    """Return Accepted if every iteration exited with 0, and a runtime error otherwise."""
     clean = all(iteration.exit_code == 0 for iteration in results)
     stdout = results[0].stdout or ""
     printed = json_documents.read_object(stdout) if '"judgeDigest"' in stdout else {}
@@ -84,8 +91,11 @@ def by_exit_code(results: list[Iteration], limits: Limits) -> Verdict:
     return Verdict(ACCEPTED if clean else RUNTIME_ERROR, runner_version=runner_version)
 
 
-ADAPTERS: dict[str, Callable[[list[Iteration], Limits], Verdict]] = {"json": by_json, "exit-code": by_exit_code}
-"""By the names problems use (judging.models.Adapter)."""
+ADAPTERS: dict[str, Callable[[list[Iteration], Limits], Verdict]] = {
+    "json": by_json,
+    "exit-code": by_exit_code,
+}
+"""The adapters, by the names in `judging.models.Adapter`."""
 
 
 def _texts(iteration: Iteration) -> Iterator[str]:
@@ -101,7 +111,11 @@ def _texts(iteration: Iteration) -> Iterator[str]:
 
 
 def _object_with_verdict(text: str) -> dict[str, str] | None:
-    """The members that are not null, as text, if one is a verdict. Megabytes that cannot name one are not parsed: it takes seconds."""
+    """Return the members of a JSON object as text, without null ones.
+
+    Return None if it has no verdict. A text that cannot contain a verdict is not parsed, because
+    megabytes would take seconds.
+    """
     text = text.removeprefix("\ufeff")
     if text.lstrip()[:1] != "{" or ('"verdict"' not in text and "\\u" not in text):
         return None
@@ -111,7 +125,7 @@ def _object_with_verdict(text: str) -> dict[str, str] | None:
 
 
 def _report(members: dict[str, str], limits: Limits) -> Verdict:
-    """The object by the rules a report's members have."""
+    """Build a verdict from an object's members, by the same rules as for a report over REST."""
     verdict = json_documents.value(members["verdict"])
     if not isinstance(verdict, str):
         raise Unreadable("verdict: Must be a string.")
@@ -142,7 +156,8 @@ def _with_named_tests(props: str, members: dict[str, str], limits: Limits) -> st
     tests = json_documents.value(members.get("tests", "null"))
     message = json_documents.value(members.get("message", "null"))
     whole = with_named_tests(json_documents.read_object(props), tests, message)
-    # Tests must not cost the verdict, as with a number in `props` that no float holds.
+    # If the tests cannot be added, for example because of a huge number in `props`, keep the
+    # verdict.
     with suppress(Refusal):
         return json_documents.compact(whole, most_bytes=limits.opaque_bytes)
     return props

@@ -1,4 +1,4 @@
-"""process: a stored outcome becomes a result through its problem's adapter."""
+"""Turn the stored output of a run on the channel into its job's result."""
 
 from dataclasses import asdict
 from datetime import timedelta
@@ -19,23 +19,24 @@ from judging.rules.states import RecordType
 from judging.transactions import one_read, one_transaction
 
 LEFT_OVER = timedelta(seconds=5)
-"""An outcome waits this long for the process that stored it. Then a sweep takes it over."""
+"""The process that stored an outcome has this long to process it. After that, the reaper does."""
 _BATCH = 500
 NO_RESULT = "the output makes no result: "
 
 
 def process(outcome: UUID) -> bool:
-    """Turn an outcome into its job's result, or fail the job with the reason why it makes none; whether this call did.
+    """Complete a job from its stored output, or fail it if that has no verdict.
 
-    Any number may do it at once. Raises StorageUnavailable; then the sweep tries again.
+    Return True if this call did. Several processes may call this at once. Raises
+    StorageUnavailable, after which the reaper tries again.
     """
     with one_read():
         row = Outcome.objects.filter(id=outcome, kind=OutcomeKind.COMPLETED, processed_at=None).first()
-        said = None if row is None else _said(row)
-    if row is None or said is None:
+        report = None if row is None else _read_report(row)
+    if row is None or report is None:
         return False
     with one_transaction():
-        ended = _end(row, said)
+        ended = _end(row, report)
         Outcome.objects.filter(id=outcome, processed_at=None).update(processed_at=Clock())
     return ended
 
@@ -52,12 +53,12 @@ def process_left_over() -> int:
 
 
 def is_live(submission: UUID) -> bool:
-    """Return True unless the submission was deleted: then its outcomes are dropped."""
+    """Return True unless the submission was deleted."""
     return Submission.objects.filter(id=submission, deleted_at=None).exists()
 
 
-def _said(outcome: Outcome) -> Report | str:
-    """Return what the outcome reports, or why it reports nothing."""
+def _read_report(outcome: Outcome) -> Report | str:
+    """Return the report in a stored output, or the reason why it has none."""
     document = run_outputs.read(outcome.problem, outcome.job)
     if document is None:
         return "the output document is gone"
@@ -65,7 +66,7 @@ def _said(outcome: Outcome) -> Report | str:
 
 
 def report_in(document: bytes, *, problem: UUID) -> Report | str:
-    """Return what an output document reports, or why it reports nothing."""
+    """Return the report in an output document, or the reason why it has none."""
     adapter = Problem.objects.values_list("adapter", flat=True).get(id=problem)
     try:
         found = verdict_of(document, adapter=adapter, limits=settings.LIMITS)
@@ -78,8 +79,8 @@ def report_in(document: bytes, *, problem: UUID) -> Report | str:
     return report
 
 
-def _end(outcome: Outcome, said: Report | str) -> bool:
-    """Return whether the job still waited for this outcome. Deleted while it ran, it does not; one that had failed stays failed."""
+def _end(outcome: Outcome, report: Report | str) -> bool:
+    """End the job if it still waits for this outcome, and return True in that case."""
     try:
         locked = lock_job(outcome.job)
     except NotFound:
@@ -87,13 +88,14 @@ def _end(outcome: Outcome, said: Report | str) -> bool:
     row = locked.jobs[outcome.job]
     if row.outcome != outcome.id:
         return False
+    # A job that failed after lost contact has no lease, so the outcome says whose result this is.
     whose = row._replace(token=outcome.token, runner=outcome.runner)
     if not is_live(row.submission):
         _fail(locked, whose, "the submission was deleted meanwhile")
-    elif isinstance(said, str):
-        _fail(locked, whose, said)
+    elif isinstance(report, str):
+        _fail(locked, whose, report)
     else:
-        take_verdict(locked, whose, said)
+        take_verdict(locked, whose, report)
     locked.write()
     return True
 

@@ -1,4 +1,8 @@
-"""A run on the runner channel, in the order of its life: it starts, its runner is heard, and it ends or falls silent."""
+"""Handle a runner's messages about a job on the WebSocket channel.
+
+A run starts, sends heartbeats, and then finishes, fails or falls silent. The functions are in that
+order.
+"""
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
@@ -33,7 +37,10 @@ from runners import channel_keys
 from runners.keys import new_id
 
 ENDED = frozenset({JobState.COMPLETED, JobState.FAILED})
-"""Refusals that do not stop a run: it is over here, or its outcome may still count."""
+"""A runner is not told to stop a job in these states.
+
+Its run is over, or its late result may still count.
+"""
 
 
 class Answer(Enum):
@@ -44,31 +51,42 @@ class Answer(Enum):
 
 
 def start(job: UUID, *, token: UUID) -> Answer:
-    """The run itself begins. Said again it is a heartbeat."""
-    return _hear(job, token, lambda locked, row: _begin(locked, row) if row.started_at is None else refresh(locked, row))
+    """Note that the run has begun. A repeated message counts as a heartbeat."""
+    return _hear(job, token, _begin)
 
 
 def beat(job: UUID, *, token: UUID) -> Answer:
-    """The runner is there. Writes nothing while the stored deadline is far enough away, and then takes no lock."""
+    """Handle a heartbeat.
+
+    While the stored deadline is far enough away, this takes no lock and writes nothing.
+    """
     return Answer.ACK if _is_fresh(job, token) else _hear(job, token, refresh)
 
 
 def take_up(job: UUID, *, token: UUID) -> Answer:
-    """The runner is there on another connection: the deadline moves at once, for the silence of the old one to mean nothing."""
+    """Continue a run on a new connection.
+
+    The lease is extended at once, so the old one's silence cannot end it.
+    """
     return _hear(job, token, extend)
 
 
 @one_read()
 def _is_fresh(job: UUID, token: UUID) -> bool:
+    """Return True if the lease is valid and needs no extension yet."""
     limits = settings.LIMITS
-    held = Job.objects.filter(id=job, token=token, channel=True, outcome=None, heard=True, lease_until__gt=Clock() + limits.fresh_lease)
-    row = held.annotate(now=Clock()).values("started_at", "timeout", "now").first()
+    held = Job.objects.filter(id=job, token=token, channel=True, outcome=None, heard=True)
+    fresh = held.filter(lease_until__gt=Clock() + limits.fresh_lease)
+    row = fresh.annotate(now=Clock()).values("started_at", "timeout", "now").first()
     if row is None:
         return False
-    return row["started_at"] is None or not over_limit(row["started_at"], row["now"], seconds=limits.hard_limit(row["timeout"]))
+    if row["started_at"] is None:
+        return True
+    return not over_limit(row["started_at"], row["now"], seconds=limits.hard_limit(row["timeout"]))
 
 
 def _hear(job: UUID, token: UUID, note: Callable[[LockedThread, JobRow], object]) -> Answer:
+    """Lock the job, and apply `note` if the lease is valid and the run is within its hard limit."""
     with one_transaction():
         try:
             locked = lock_job(job)
@@ -83,28 +101,33 @@ def _hear(job: UUID, token: UUID, note: Callable[[LockedThread, JobRow], object]
 
 
 def answer_of(row: JobRow, *, token: UUID) -> Answer:
-    """Return the answer for the runner that held the job under this token.
+    """Tell the runner that held the job under this token whether to go on.
 
-    A lease that was not claimed on the channel is unknown here: heartbeats neither keep it nor begin its run.
+    A lease that was claimed over REST is not valid on the channel.
     """
     return Answer.ACK if (row.token == token and row.channel) or row.state in ENDED else Answer.CANCEL
 
 
 def _begin(locked: LockedThread, row: JobRow) -> JobRow:
+    if row.started_at is not None:
+        return refresh(locked, row)
     lease = int(settings.LIMITS.channel_lease.total_seconds())
     return locked.move(row.id, RecordType.STARTED, actor=f"runner:{row.runner}", token=str(row.token), seconds=lease)
 
 
 def refresh(locked: LockedThread, row: JobRow) -> JobRow:
-    """Move the deadline out when it comes near, or only mark the delivery heard."""
+    """Extend the lease if its deadline is near. Otherwise only mark it as heard."""
     assert row.lease_until is not None
     near = row.lease_until - locked.at <= settings.LIMITS.fresh_lease
     return extend(locked, row) if near else hear(locked, row)
 
 
 def extend(locked: LockedThread, row: JobRow) -> JobRow:
-    """Move the deadline out to a whole lease from now. One who never says that the run began is not waited for longer
-    than for a run; what has begun is bounded by its hard limit instead, which cancels."""
+    """Extend the lease by its full length from now.
+
+    If the run never starts, the lease ends at most one hard limit after the claim. A run that has
+    started is cancelled at its hard limit instead.
+    """
     assert row.lease_until is not None
     assert row.claimed_at is not None
     limits = settings.LIMITS
@@ -124,8 +147,8 @@ ERROR_BYTES = 4096
 
 
 @dataclass(frozen=True, slots=True)
-class Word:
-    """A terminal message about a job under its thread's lock, as its sender's delivery stands there."""
+class LastMessage:
+    """A runner's last message about a run, with the job's locked thread and the sender's lease."""
 
     locked: LockedThread
     row: JobRow
@@ -137,114 +160,140 @@ class Word:
         return ProblemVersion.objects.values_list("problem", flat=True).get(id=self.row.version)
 
     @property
-    def in_hand(self) -> bool:
-        """Return whether the sender holds the job on the channel, and has not delivered yet."""
+    def is_held(self) -> bool:
+        """Return True if the sender holds the job on the channel, and has not sent its output yet."""
         holds = self.row.token == self.token and self.row.runner == self.runner
         return holds and self.row.channel and self.row.outcome is None
 
     @property
     def lost(self) -> bool:
-        """Return whether the job failed because contact with this very delivery was lost, and nothing has come since."""
+        """Return True if the job failed because contact with this sender was lost, and no output
+        has come since.
+        """
         if self.row.lost != self.token or self.row.outcome is not None:
             return False
         return LeaseToken.objects.filter(token=self.token, runner=self.runner).exists()
 
     @property
+    def is_awaited(self) -> bool:
+        """Return True if a late result of this sender would still count."""
+        return self.lost and is_live(self.row.submission)
+
+    @property
     def waits_again(self) -> bool:
-        """Return whether the job is the next of its thread because contact with this very delivery was lost."""
+        """Return True if the job was requeued because contact with this sender was lost, and is
+        next in its thread.
+        """
         head = head_of(self.locked.jobs.values())
         if self.row.reason != Cause.SILENT or not head.claimable or head.job != self.row.id:
             return False
         return LeaseToken.objects.filter(token=self.token, runner=self.runner, job=self.row.id, fence=self.row.fence).exists()
 
 
-def _take_again(word: Word) -> Word:
-    """Hand a job that waits again to the runner that contact was lost with: its run is over, and the outcome is there."""
-    lost = LeaseToken.objects.get(token=word.token)
-    row = word.locked.lease(
-        word.row.id,
-        runner=word.runner,
+def _take_again(message: LastMessage) -> LastMessage:
+    """Lease a requeued job to the runner that lost it, because that runner has brought its output
+    after all.
+    """
+    lost = LeaseToken.objects.get(token=message.token)
+    row = message.locked.lease(
+        message.row.id,
+        runner=message.runner,
         granted=int(settings.LIMITS.channel_lease.total_seconds()),
         channel=True,
         fallback=Fallback(lost.fallback_fleet) if lost.is_fallback else None,
     )
     assert row.token is not None
-    return Word(word.locked, row, row.token, word.runner)
+    return LastMessage(message.locked, row, row.token, message.runner)
 
 
 def finish(job: UUID, *, runner: UUID, token: UUID | None, output: bytes, in_course: bool = False, key: bytes = b"") -> UUID | None:
-    """Store the output of a complete run. Return the outcome to process now; None when it is dropped.
+    """Store the output of a finished run. Return the outcome to process, or None if it is dropped.
 
-    A finished run counts although contact with its runner was lost, as long as no other runner was given the job.
+    The output counts even if contact was lost meanwhile, as long as no other runner got the job.
 
-    `token` is the delivery the sender's connection was given, None: the runner's last one of this job. `in_course` says
-    that the run goes on on this connection: then it must have begun. `key` is the digest of that connection's key.
-    Raises NotStarted, StorageUnavailable.
+    `token` is the lease of the sender's connection. None means the runner's last lease of this job.
+    With `in_course`, the run belongs to this connection and must have started. `key` is the digest
+    of the connection's key. Raises NotStarted or StorageUnavailable.
     """
-    with _heard(job, runner, token, key) as said:
-        if said is None:
+    with _lock_for_last_message(job, runner, token, key) as message:
+        if message is None:
             return None
-        if said.in_hand and in_course and said.row.started_at is None:
+        if message.is_held and in_course and message.row.started_at is None:
             raise NotStarted
-        actor = f"runner:{runner}"
-        # Once an outcome has arrived, it ends the job. So a fallback's is read first.
-        if is_of_fallback(said.token) and isinstance(reason := report_in(output, problem=said.problem), str):
-            if said.in_hand:
-                return_from_fallback(said.locked, said.row, actor=actor, reason=NO_RESULT + reason)
+        return _take_output(message, output)
+
+
+def _take_output(message: LastMessage, output: bytes) -> UUID | None:
+    """Store a run's output if it still counts, and return the id of its outcome."""
+    locked, actor = message.locked, f"runner:{message.runner}"
+    # A stored outcome always ends the job, but a fallback's failure must not. So check its
+    # output first.
+    if is_of_fallback(message.token):
+        found = report_in(output, problem=message.problem)
+        if isinstance(found, str):
+            if message.is_held:
+                return_from_fallback(locked, message.row, actor=actor, reason=NO_RESULT + found)
             return None
-        word = _take_again(said) if said.waits_again else said
-        if not (word.in_hand or (word.lost and is_live(word.row.submission))):
-            return None
-        outcome = _keep(word, OutcomeKind.COMPLETED, output)
-        word.locked.move(job, RecordType.ARRIVED, actor=actor, token=str(word.token), outcome=str(outcome.id))
-        return outcome.id
+    if message.waits_again:
+        message = _take_again(message)
+    if not (message.is_held or message.is_awaited):
+        return None
+    outcome = _keep(message, OutcomeKind.COMPLETED, output)
+    token = str(message.token)
+    locked.move(message.row.id, RecordType.ARRIVED, actor=actor, token=token, outcome=str(outcome.id))
+    return outcome.id
 
 
 def fail(job: UUID, *, runner: UUID, token: UUID | None, output: bytes, error: str, key: bytes = b"") -> None:
-    """The run failed: the job does, with the runner's reason. No other runner tries, unless this one is a fallback or a file is missing.
+    """Fail a job with its runner's reason.
 
-    When contact had been lost its words are kept, and an outcome may still come. Raises StorageUnavailable.
+    No other runner tries, unless this is a fallback or a file is missing. If contact was lost
+    before, the error is only stored, and a result may still come. Raises StorageUnavailable.
     """
-    token = token or last_delivery(job, runner)
+    token = token or last_token(job, runner)
     if set_aside_if_missing(job, token=token, runner=runner):
         return
     with one_read():
         is_fallback = is_of_fallback(token)
     if is_fallback:
-        # As over REST, which also keeps the error with the lease. One that has ended changes nothing.
+        # Report it as over REST, which keeps the error with the lease. A stale lease changes
+        # nothing.
         with suppress(NotFound, LeaseStale, LeaseForeign, JobStateWrong):
             report(job, Report(infrastructure_failure=True, failure_reason=error), token=token, runner=runner)
         return
-    with _heard(job, runner, token, key) as word:
-        if word is None:
+    with _lock_for_last_message(job, runner, token, key) as message:
+        if message is None:
             return
-        if word.in_hand:
-            _keep(word, OutcomeKind.FAILED, output, error)
-            reason = public_reason(cut(storable(error), ERROR_BYTES), job=job, runner=runner) or "no reason given"
-            word.locked.move(job, RecordType.FAILED, actor=f"runner:{runner}", token=str(word.token), reason=reason)
-        elif word.lost and is_live(word.row.submission) and not Outcome.objects.filter(token=word.token).exists():
-            _keep(word, OutcomeKind.FAILED, output, error)
+        if message.is_held:
+            _keep(message, OutcomeKind.FAILED, output, error)
+            reason = cut(storable(error), ERROR_BYTES)
+            reason = public_reason(reason, job=job, runner=runner) or "no reason given"
+            message.locked.move(job, RecordType.FAILED, actor=f"runner:{runner}", token=str(message.token), reason=reason)
+        elif message.is_awaited and not Outcome.objects.filter(token=message.token).exists():
+            _keep(message, OutcomeKind.FAILED, output, error)
 
 
 def abandon(job: UUID, *, runner: UUID, token: UUID | None, key: bytes = b"") -> None:
-    """The runner has stopped the run, told to or not: a job that it holds is cancelled, unless it is a fallback."""
-    with _heard(job, runner, token, key) as word:
-        if word is None or not word.in_hand:
+    """Cancel a job whose runner has stopped the run. A fallback's job is requeued instead."""
+    with _lock_for_last_message(job, runner, token, key) as message:
+        if message is None or not message.is_held:
             return
         actor, reason = f"runner:{runner}", "cancelled by the runner"
-        if is_of_fallback(word.token):
-            return_from_fallback(word.locked, word.row, actor=actor, reason=reason)
+        if is_of_fallback(message.token):
+            return_from_fallback(message.locked, message.row, actor=actor, reason=reason)
         else:
-            word.locked.move(job, RecordType.CANCELLED, actor=actor, reason=reason)
+            message.locked.move(job, RecordType.CANCELLED, actor=actor, reason=reason)
 
 
 @contextmanager
-def _heard(job: UUID, runner: UUID, token: UUID | None, key: bytes) -> Iterator[Word | None]:
-    """One transaction for a terminal message; None when the job was never this runner's or is gone, or it is late and its key has ended.
+def _lock_for_last_message(job: UUID, runner: UUID, token: UUID | None, key: bytes) -> Iterator[LastMessage | None]:
+    """Open a transaction for a run's last message, and write its changes when the block ends.
 
-    The hard limit comes first: a run that is over it is not the runner's to end.
+    Yield None if the message must be ignored: the job is gone, the runner never had it, or the
+    message is late and the runner's key is no longer valid. A run that is over its hard limit is
+    ended first.
     """
-    token = token or last_delivery(job, runner)
+    token = token or last_token(job, runner)
     if token is None:
         yield None
         return
@@ -256,9 +305,9 @@ def _heard(job: UUID, runner: UUID, token: UUID | None, key: bytes) -> Iterator[
             return
         if locked.jobs[job].token == token:
             end_overdue(locked, locked.jobs[job], actor="system")
-        word = Word(locked, locked.jobs[job], token, runner)
-        # Taking a runner's jobs back stops what it sends under a lease. A late result needs no lease.
-        yield word if word.in_hand or _has_key(runner, key) else None
+        message = LastMessage(locked, locked.jobs[job], token, runner)
+        # A revocation ends the runner's leases. But a late result needs no lease, so check the key.
+        yield message if message.is_held or _has_key(runner, key) else None
         locked.write()
 
 
@@ -267,25 +316,28 @@ def _has_key(runner: UUID, key: bytes) -> bool:
 
 
 @one_read()
-def last_delivery(job: UUID, runner: UUID) -> UUID | None:
-    """The token under which this runner held the job last."""
+def last_token(job: UUID, runner: UUID) -> UUID | None:
+    """Return the token of this runner's last lease of the job."""
     return LeaseToken.objects.filter(job=job, runner=runner).order_by("-fence").values_list("token", flat=True).first()
 
 
-def _keep(word: Word, kind: OutcomeKind, output: bytes, error: str = "") -> Outcome:
-    """The output where it is read from, and its row. Under the lock, so that what lies there is what was accepted."""
-    problem = word.problem
-    run_outputs.keep(problem, word.row.id, output)
+def _keep(message: LastMessage, kind: OutcomeKind, output: bytes, error: str = "") -> Outcome:
+    """Store a run's output and its row.
+
+    The thread must be locked, so that no other output overwrites it.
+    """
+    problem = message.problem
+    run_outputs.keep(problem, message.row.id, output)
     return Outcome.objects.create(
         id=new_id(),
-        token=word.token,
-        job=word.row.id,
-        runner=word.runner,
+        token=message.token,
+        job=message.row.id,
+        runner=message.runner,
         problem=problem,
         kind=kind,
         error=cut(storable(error), ERROR_BYTES),
-        created_at=word.locked.at,
-        processed_at=None if kind is OutcomeKind.COMPLETED else word.locked.at,
+        created_at=message.locked.at,
+        processed_at=None if kind is OutcomeKind.COMPLETED else message.locked.at,
     )
 
 
@@ -297,11 +349,10 @@ class Silence(StrEnum):
 
 
 def lose(job: UUID, *, token: UUID) -> Silence:
-    """End a delivery whose runner was silent for the whole heartbeat timeout: over its limit the job is cancelled, else
-    it goes back to the queue, or fails at its cap.
+    """End a lease whose runner was silent for the whole heartbeat timeout.
 
-    Within the limit it does nothing when another connection has renewed the lease under this token: then the deadline is later than
-    this silence allows.
+    A run over its hard limit is cancelled. Any other job is requeued, or fails if this was its last
+    try. Nothing happens if another connection has extended the lease meanwhile.
     """
     with one_transaction():
         try:
@@ -309,11 +360,12 @@ def lose(job: UUID, *, token: UUID) -> Silence:
         except NotFound:
             return Silence.HEARTBEAT_TIMEOUT
         row = locked.jobs[job]
-        in_hand = row.token == token and row.channel and row.outcome is None
-        if in_hand and overdue(row, locked.at, limits=settings.LIMITS):
-            # Even if its lease lapsed first: the socket was open all the time, so the runner had no result to send.
+        is_held = row.token == token and row.channel and row.outcome is None
+        if is_held and overdue(row, locked.at, limits=settings.LIMITS):
+            # Cancel even if the lease expired first. The socket was open all the time, so no result
+            # is on its way.
             cancel_over_limit(locked, row, actor="system")
-        elif in_hand and not _heard_elsewhere(locked, row):
+        elif is_held and not _heard_elsewhere(locked, row):
             free = settings.LIMITS.free_refunds
             locked.end_lease(job, RecordType.REQUEUED, actor="system", cause=Cause.SILENT, free=free)
         locked.write()
@@ -321,7 +373,10 @@ def lose(job: UUID, *, token: UUID) -> Silence:
 
 
 def _ended_by_limit(row: JobRow, token: UUID) -> bool:
-    """Return True if the hard limit ended this delivery. A sweep usually cancels the run before its socket times out."""
+    """Return True if the hard limit ended this lease.
+
+    The reaper usually does that before the socket times out.
+    """
     last = LeaseToken.objects.filter(token=token, job=row.id, fence=row.fence)
     exceeded = LedgerRecord.objects.filter(job=row.id, type=RecordType.CANCELLED, data__limit__gt=0)
     return row.state is JobState.CANCELLED and last.exists() and exceeded.exists()

@@ -1,4 +1,4 @@
-"""Change or end the hold that keeps teams' jobs in a new lane from every runner."""
+"""Change or end the hold on a new lane, which keeps teams' jobs there from every runner."""
 
 import hashlib
 from uuid import UUID
@@ -15,7 +15,7 @@ from judging.transactions import one_transaction
 
 
 def keep_hold(lane: UUID, cause: Hold) -> None:
-    """Say why a lane is still held. If its hold has ended meanwhile, nothing changes."""
+    """Store why a lane is still held. If its hold has ended meanwhile, nothing changes."""
     with one_transaction():
         Lane.objects.filter(id=lane).exclude(hold__in=["", cause]).update(hold=cause)
 
@@ -23,9 +23,9 @@ def keep_hold(lane: UUID, cause: Hold) -> None:
 def end_hold(lane: UUID, *, version: UUID, config: str, may_wait: bool) -> None:
     """Let runners claim a lane's jobs, if it still has the version and configuration that were checked.
 
-    Unless the caller `may_wait`, nothing happens while another change has the lane.
+    Without `may_wait`, nothing happens while another transaction has locked the lane.
     """
-    # First, so that no team is judged by a version that the jury has corrected.
+    # Do this first, so that no team is judged by a version that the jury has corrected.
     carry_over_lane(lane, reason=WAS_HELD)
     with one_transaction():
         as_checked = Lane.objects.filter(id=lane, config=config).exclude(hold="")
@@ -40,7 +40,7 @@ def end_hold(lane: UUID, *, version: UUID, config: str, may_wait: bool) -> None:
 
 
 def amend(submission: UUID, *, props: str, reason: str) -> None:
-    """Replace the `props` of a held submission. One that a runner has ever had stays as it is."""
+    """Replace the `props` of a held submission, unless a runner has had it already."""
     live = Submission.objects.filter(id=submission, deleted_at=None)
     with one_transaction():
         thread = live.values_list("thread", flat=True).first()

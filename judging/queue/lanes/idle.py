@@ -1,4 +1,4 @@
-"""rest_lanes: mark the lanes without work, so that claims pass them by."""
+"""Mark lanes without waiting jobs as idle, so that claims skip them."""
 
 from uuid import UUID
 
@@ -9,7 +9,7 @@ from judging.queue.lanes.routing import announce_work_of
 from judging.transactions import one_read, one_transaction
 
 _BATCH = 500
-# One step in the index for each lane that has work, however many jobs wait and however many lanes are idle.
+# This takes one step in the index for each lane with work, however many jobs wait.
 _WRONGLY_MARKED = f"""
 WITH RECURSIVE with_work (id) AS (
     (SELECT t.lane_id FROM judging_thread t WHERE t.claimable ORDER BY t.lane_id LIMIT 1)
@@ -22,7 +22,10 @@ SELECT ARRAY(TABLE active EXCEPT TABLE with_work LIMIT {_BATCH}), ARRAY(TABLE wi
 
 
 def rest_lanes() -> int:
-    """Clear `active` on lanes with nothing claimable, and return their number. Set it where judging/sql/queue/wake_lane.sql could not."""
+    """Mark the lanes without claimable work as idle, and return their number.
+
+    Also mark lanes as active where wake_lane.sql could not, because they were locked.
+    """
     with one_read(), connection.cursor() as cursor:
         cursor.execute(_WRONGLY_MARKED)
         idle, overlooked = cursor.fetchone()
@@ -38,9 +41,10 @@ def _wake(lane: UUID) -> None:
 
 
 def _rest(lane: UUID) -> int:
-    """Lock the lane first, and look at it again in a new statement.
+    """Mark a lane as idle if it still has no work once it is locked. Return 1 if it was marked.
 
-    Work that becomes claimable holds the lane FOR KEY SHARE until it commits. So it is either seen here, or sets `active` again after us.
+    A transaction that makes work claimable holds the lane FOR KEY SHARE until it commits. So either
+    we see its work, or it marks the lane as active after us.
     """
     with one_transaction():
         free = Lane.objects.select_for_update(skip_locked=True).filter(id=lane, active=True).first()

@@ -1,4 +1,4 @@
-"""switch_maintenance, switch_external: change what the installation serves. A repeat keeps the first time and reason."""
+"""Switch maintenance and external judging, which apply to all lanes."""
 
 from datetime import datetime
 
@@ -18,13 +18,16 @@ AND (NOT judge_is_recent(since, %s::interval, judge_now()) OR NOT EXISTS (SELECT
 """
 _IS_DRAINED = f"SELECT 1 FROM judging_installation WHERE {_DRAINED}"
 _CLOSE = f"UPDATE judging_installation SET level = 'closed' WHERE {_DRAINED}"
-# A claim locks its runner's row before it reads the level of maintenance: claims under way are waited for, and those that
-# come wait for this and see the new level.
+# A claim locks its runner's row before it reads the level of maintenance. So this lock waits for
+# claims under way, and later claims see the new level.
 _WAIT_FOR_CLAIMS = "LOCK TABLE runners_runner IN EXCLUSIVE MODE"
 
 
 def switch_maintenance(level: Maintenance, *, reason: str = "") -> Installation:
-    """Set the maintenance level and return the new state. Reopening wakes the runners that can take waiting jobs."""
+    """Set the level of maintenance, and return the installation.
+
+    A repeat keeps the first time and reason.
+    """
     with one_transaction():
         Installation.objects.get_or_create(id=1)
         row = Installation.objects.select_for_update().get(id=1)
@@ -46,7 +49,10 @@ def switch_external(on: bool) -> None:  # noqa: FBT001 - the switch's own positi
 
 
 def _announce(*, opened: bool, lanes: QuerySet[Lane]) -> None:
-    """Wake runners for jobs that can be claimed again, and tell all waiting callers when a level was raised."""
+    """After opening, wake runners for the waiting jobs.
+
+    After closing, tell all waiting requests.
+    """
     if opened:
         announce_work_of(lanes)
     else:

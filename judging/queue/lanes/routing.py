@@ -1,4 +1,7 @@
-"""reroute, pause, resume: an operator changes the pools of lanes, or pauses them. Waiting work follows at once."""
+"""Let an operator change the pools of lanes, or pause and resume a lane.
+
+Waiting jobs follow at once.
+"""
 
 from collections.abc import Iterable
 from uuid import UUID
@@ -15,19 +18,19 @@ from judging.transactions import one_transaction
 from runners.models import pools_of
 from runners.registration import clean_tags
 
-_KINDS = 256
-"""Past so many kinds of work, telling everyone to look is cheaper than telling each why."""
+MOST_KINDS = 256
+"""With more kinds of work than this, waking all runners is cheaper than announcing each kind."""
 
 
 def reroute(lanes: Iterable[UUID], *, pools: Iterable[str]) -> int:
-    """Give lanes other effective pools, in one UPDATE for any number of waiting jobs. Return the number of lanes.
+    """Give lanes other pools, and return the number of lanes. No job's row changes.
 
-    An empty list means `default`. Raises TagsCount, TagsLength.
+    An empty list means the pool `default`. Raises TagsCount or TagsLength.
     """
     effective = pools_of(clean_tags(pools, limits=settings.LIMITS))
     with one_transaction():
         rerouted = Lane.objects.filter(id__in=list(lanes))
-        # By id, so that two changes cannot deadlock: an UPDATE alone would take them as they lie.
+        # Lock the lanes in the order of their ids, so that two changes cannot deadlock.
         list(rerouted.select_for_update(no_key=True).order_by("id").values_list("id"))
         changed = rerouted.update(pools=effective)
         announce_work_of(rerouted)
@@ -35,7 +38,10 @@ def reroute(lanes: Iterable[UUID], *, pools: Iterable[str]) -> int:
 
 
 def pause(lane: UUID, *, reason: str) -> None:
-    """Hand out nothing more of a lane until it is resumed; what runners hold goes on. Keeps the first time."""
+    """Stop claims from a lane until it is resumed.
+
+    Running jobs go on. A repeat keeps the first time.
+    """
     with one_transaction():
         paused = Lane.objects.filter(id=lane, paused_at=None)
         if not paused.update(paused_at=Now(), paused_reason=storable(reason)[:500]):
@@ -43,7 +49,7 @@ def pause(lane: UUID, *, reason: str) -> None:
 
 
 def resume(lane: UUID) -> None:
-    """Hand out a lane's work again, in its old order."""
+    """Let runners claim a lane's jobs again, in their old order."""
     with one_transaction():
         if not Lane.objects.filter(id=lane).update(paused_at=None, paused_reason=""):
             _must_exist(lane)
@@ -51,14 +57,18 @@ def resume(lane: UUID) -> None:
 
 
 def announce_work_of(lanes: QuerySet[Lane]) -> None:
-    """Tell who waits of the work these lanes may hold, when this transaction commits.
+    """After the commit, wake runners for the work that these lanes may have.
 
-    By kind and not by telling everyone: one fitting runner is woken for each, and wakes the next when it got
-    something. Thousands that wait and find nothing here would otherwise stand between the work and who may take it.
+    For each kind of work, one fitting runner is woken. If it gets a job, it wakes the next. Waking
+    thousands of runners that cannot take the work would delay those that can.
     """
     kinds = lanes.filter(active=True, paused_at=None).values_list("problem_type", "external", "pools")
-    works = {Work(problem_type, external, frozenset(pools)) for problem_type, external, pools in kinds.distinct()[: _KINDS + 1]}
-    announce(*works if len(works) <= _KINDS else (Everyone(),))
+    found = kinds.distinct()[: MOST_KINDS + 1]
+    works = {Work(kind, external, frozenset(pools)) for kind, external, pools in found}
+    if len(works) <= MOST_KINDS:
+        announce(*works)
+    else:
+        announce(Everyone())
 
 
 def _must_exist(lane: UUID) -> None:

@@ -1,6 +1,7 @@
-"""baseline: jobs that were there before the ledger enter it as they stand.
+"""Add jobs that are older than the ledger to it, as they stand now.
 
-For migrations and imports that bring job rows without a history. They leave `n` at 0, which no record has.
+This is for migrations and imports that bring jobs without a history. Such jobs have `n` = 0, which
+is the number of no record.
 """
 
 from uuid import UUID
@@ -13,19 +14,20 @@ from judging.transactions import one_transaction
 
 
 def baseline(*, actor: str = "system") -> int:
-    """Write a `baseline` record for every job that the ledger does not tell of; how many.
+    """Write a `baseline` record for every job that has no record, and return their number.
 
-    One transaction a job, resumable: from its record on a job is proved like any other, and nothing before it is.
+    Each job has its own transaction, so this can be repeated after a crash. The ledger proves only
+    what happens to the job afterwards.
     """
     recorded = LedgerRecord.objects.filter(job=OuterRef("id"))
     missing = Job.objects.filter(~Exists(recorded)).order_by("thread", "place", "id")
-    return sum(_stand(job, actor=actor) for job in list(missing.values_list("id", flat=True)))
+    return sum(_record(job, actor=actor) for job in list(missing.values_list("id", flat=True)))
 
 
-def _stand(job: UUID, *, actor: str) -> bool:
+def _record(job: UUID, *, actor: str) -> bool:
     with one_transaction():
         locked = lock_job(job)
-        # Asked again under the lock: two may be doing this at once.
+        # Check again under the lock, because two processes may be doing this at once.
         if LedgerRecord.objects.filter(job=job).exists():
             return False
         locked.record_baseline(locked.jobs[job], actor=actor)

@@ -1,7 +1,8 @@
-"""erase: what was sent leaves the tables and the storage. Its record lets the audit expect that.
+"""Erase submissions from the tables and the storage.
 
-Files, their names, the idempotency key and all that runners wrote about the program go, and so do the salts of their digests.
-Content that another row refers to stays for that row.
+A ledger record tells the audit to expect that. This removes the files and their names, the
+idempotency key, everything that runners wrote about the program, and the salts of their digests.
+Content that another row also refers to stays.
 """
 
 from collections import defaultdict
@@ -13,20 +14,34 @@ from django.db.models import Exists, OuterRef, QuerySet
 from judging.files import remove_unattached, run_outputs
 from judging.ledger.records import BLANK_DOCUMENTS, DOCUMENTS
 from judging.ledger.salts import public_documents
-from judging.models import Attachment, Job, LeaseToken, LedgerRecord, Outcome, Result, Submission, SubmissionFile, Ticket
+from judging.models import (
+    Attachment,
+    Job,
+    LeaseToken,
+    LedgerRecord,
+    Outcome,
+    Result,
+    Submission,
+    SubmissionFile,
+    Ticket,
+)
 from judging.queue.lock import LockedThread, lock_thread
 from judging.rules.states import OPEN, RecordType
 from judging.transactions import one_read, one_transaction
 
 AT_ONCE = 100
-"""So many submissions of a thread are removed under one lock. A new one of that thread waits meanwhile."""
+"""This many submissions are removed under one lock of their thread.
+
+New submissions wait meanwhile.
+"""
 
 
 def erase_content(submissions: QuerySet[Submission], *, by: str, proving: Collection[str] = ()) -> int:
-    """Erase the content of those that are withdrawn, and return their number. Their jobs and verdicts stay.
+    """Erase the content of the withdrawn ones among these submissions, and return their number.
 
-    `proving` are the jobs whose reports prove published results. One without a salt proves them only whole, so it stays.
-    May be said again after a crash. Raises StorageUnavailable.
+    Their jobs and verdicts stay. `proving` are the jobs that prove published results. If the report
+    of such a job has no salt, it stays too, because the proof needs all of it.
+    This can be repeated after a crash. Raises StorageUnavailable.
     """
     records = LedgerRecord.objects.filter(job=OuterRef("id"), type=RecordType.ERASED)
     not_erased = submissions.filter(~Exists(records), deleted_at__isnull=False)
@@ -60,9 +75,10 @@ def _erase_content(locked: LockedThread, submission: UUID, *, by: str, proving: 
 
 
 def erase_whole(submissions: QuerySet[Submission], *, by: str, most: int | None = None) -> int:
-    """Remove every row and file of those that have no author and no open job, the oldest first. Return their number.
+    """Remove all rows and files of submissions that have no author and no open job.
 
-    May be said again after a crash. Raises StorageUnavailable.
+    Return their number. The oldest go first. This can be repeated after a crash. Raises
+    StorageUnavailable.
     """
     is_open = Exists(Job.objects.filter(submission=OuterRef("id"), state__in=OPEN))
     finished = submissions.filter(~is_open, author=None).order_by("created_at")
@@ -96,7 +112,10 @@ def _erase_whole(locked: LockedThread, submissions: list[UUID], *, by: str) -> l
 
 
 def _delete_files(submissions: list[UUID]) -> list[UUID]:
-    """Delete the rows that name these submissions' files, or hold a digest of them. Return the files, to remove after the commit."""
+    """Delete the rows that name these submissions' files.
+
+    Return the files, to be removed after the commit.
+    """
     sources = SubmissionFile.objects.filter(submission__in=submissions)
     attachments = Attachment.objects.filter(delivery__job__submission__in=submissions)
     files = [*sources.values_list("file", flat=True), *attachments.values_list("file", flat=True)]
@@ -104,7 +123,7 @@ def _delete_files(submissions: list[UUID]) -> list[UUID]:
     attachments.delete()
     Ticket.objects.filter(submission__in=submissions).delete()
     outcomes = Outcome.objects.filter(job__in=Job.objects.filter(submission__in=submissions).values("id"))
-    # Only its row leads to an output, so that goes first.
+    # Remove each output before its row, because nothing else leads to it.
     for problem, job in outcomes.values_list("problem", "job"):
         run_outputs.remove(problem, job)
     # A job that waits for its outcome needs the row to end.
@@ -113,6 +132,6 @@ def _delete_files(submissions: list[UUID]) -> list[UUID]:
 
 
 def _remove_all(files: list[UUID]) -> None:
-    """Remove files from the storage. What a crash leaves, `collect_unattached` finds."""
+    """Remove files from the storage. After a crash, `collect_unattached` removes the rest."""
     for file in files:
         remove_unattached(file)

@@ -1,7 +1,7 @@
-"""prune: finished jobs leave the queue's tables when their time is over.
+"""Remove old finished jobs from the queue's tables.
 
-Never an open job, never results, sources or the ledger. Deliveries, their attachments and what runs left behind go with
-the job; so does the ticket, whose lifetime this is. `delete_evidence` frees the files and leaves the jobs.
+A job's leases, attachments, outputs and idempotency key go with it. Results, sources and the ledger
+stay. `delete_evidence` removes only the files, and keeps the jobs.
 """
 
 from collections.abc import Iterable
@@ -22,9 +22,9 @@ BATCH = 500
 
 
 def prune(*, before: datetime, lanes: Iterable[UUID]) -> int:
-    """Remove the jobs in these lanes that finished before a moment, oldest first; how many.
+    """Remove the jobs in these lanes that finished before a moment, oldest first.
 
-    One transaction a thread, resumable: a crash leaves each thread whole.
+    Return their number. Each thread has its own transaction, so this can be repeated after a crash.
     """
     removed = 0
     old = Job.objects.filter(state__in=sorted(FINISHED), finished_at__lt=before)
@@ -71,7 +71,8 @@ def _prune_thread(thread: UUID, *, before: datetime) -> int:
         outcomes.delete()
         Job.objects.filter(id__in=ids).delete()
     for problem, job in left:
-        # After the rows: a crash in between leaves an unused document, never a row without its document.
+        # Remove the outputs last. A crash then leaves an unused file, and never a row without its
+        # file.
         with suppress(StorageUnavailable):
             run_outputs.remove(problem, job)
     return len(rows)

@@ -1,6 +1,7 @@
-"""restore: jobs that `prune` removed come back from the ledger, with their deliveries.
+"""Bring back the jobs that `prune` removed, with their leases, from the ledger.
 
-The ledger holds no attachments and no outputs of runs, so they stay deleted. So does the ticket: its key may be in use again.
+The ledger holds no attachments or outputs, so those stay deleted. So does the idempotency key,
+which may be in use again.
 """
 
 from collections.abc import Iterable
@@ -26,7 +27,7 @@ log = structlog.get_logger()
 def restore(*, lanes: Iterable[UUID]) -> int:
     """Bring back the removed jobs of these lanes, and return their number.
 
-    One transaction a thread, resumable. A thread whose ledger is damaged is logged and skipped.
+    Each thread has its own transaction. A thread whose ledger is damaged is logged and skipped.
     """
     restored = 0
     incomplete = Submission.objects.annotate(kept=Count("jobs")).filter(kept__lt=F("attempts"))
@@ -49,20 +50,30 @@ def _restore_thread(thread: UUID) -> int:
         locked.write()
         deliveries = [delivery._asdict() for row in rows for delivery in state.tales[row.id].deliveries]
         LeaseToken.objects.bulk_create(
-            LeaseToken(job_id=columns.pop("job"), runner_id=columns.pop("runner"), failure=failures.get(columns["token"], ""), **columns)
+            LeaseToken(
+                job_id=columns.pop("job"),
+                runner_id=columns.pop("runner"),
+                failure=failures.get(columns["token"], ""),
+                **columns,
+            )
             for columns in deliveries
         )
     return len(rows)
 
 
 def _replay(thread: UUID) -> tuple[State, dict[UUID, str]]:
-    """Return the thread's state by its ledger, and each delivery's failure by its token. Raises Divergence."""
+    """Replay a thread's ledger.
+
+    Return its state, and each lease's failure by token. Raises Divergence.
+    """
     reading, failures = Reading(State(thread)), {}
-    for record in map(Record._make, LedgerRecord.objects.filter(thread=thread).order_by("n").values_list(*Record._fields)):
+    records = LedgerRecord.objects.filter(thread=thread).order_by("n")
+    for record in map(Record._make, records.values_list(*Record._fields)):
         before = reading.open.get(record.job)
         reading.read(record)
         if before and before.token and (after := reading.tales[record.job].row) and after.token != before.token:
-            failures[before.token] = failure_of(Move(RecordType(record.type), record.job, record.at, record.data, record.n), before, after)
+            move = Move(RecordType(record.type), record.job, record.at, record.data, record.n)
+            failures[before.token] = failure_of(move, before, after)
     return reading.state(), failures
 
 

@@ -1,6 +1,7 @@
-"""Find the runners and problems to blame for the leases of the last hour that brought no verdict.
+"""Find the runners and problems to blame for the last hour's leases that brought no verdict.
 
-Where the facts blame neither, nothing is said: wrong advice takes a good machine out of a contest.
+If the facts are unclear, nothing is blamed, because wrong advice takes a good machine out of a
+contest.
 """
 
 from collections import defaultdict
@@ -21,7 +22,7 @@ FROM judging_delivery d JOIN judging_job j ON j.id = d.job_id JOIN judging_lane 
 WHERE judge_is_fault(d.failure) AND d.ended_at > (SELECT judge_now()) - interval '1 hour' AND (d.ended_at < u.resumed_at) IS NOT TRUE
 ORDER BY d.ended_at DESC LIMIT 5000
 """
-# Bounded by number, so that a busy hour costs no more.
+# The limit keeps this query cheap in a busy hour.
 _JUDGED = """
 SELECT r.runner_id, l.problem_id, j.version_id, r.submission_id, NULL, j.finished_at, ''
 FROM (SELECT * FROM judging_job WHERE finished_at > (SELECT judge_now()) - interval '1 hour' AND state = 'completed'
@@ -31,11 +32,12 @@ JOIN judging_result r ON r.job_id = j.id JOIN judging_lane l ON l.id = j.lane_id
 
 
 class Blamed(NamedTuple):
-    """`is_broken`: a runner has failed for several teams in a row."""
+    """The evidence against a runner or problem: how many programs failed, and the last reason."""
 
     failed: int
     reason: str
     is_broken: bool = False
+    """True if the runner has failed for several teams in a row."""
     others_do_better: bool = True
 
     @property
@@ -44,7 +46,10 @@ class Blamed(NamedTuple):
 
 
 def recent_leases() -> list[EndedLease]:
-    """Return none while too few have failed to blame anything. The newest failure is in front."""
+    """Return the last hour's failed leases, newest first, and then its successful ones.
+
+    The list is empty if too few have failed to blame anything.
+    """
     with connection.cursor() as cursor:
         cursor.execute(_FAILED, [LEASE_RAN_OUT])
         failed = [EndedLease(*row) for row in cursor.fetchall()]
@@ -55,19 +60,22 @@ def recent_leases() -> list[EndedLease]:
 
 
 def blamed_runners(leases: Sequence[EndedLease]) -> dict[UUID, Blamed]:
+    """Return the runners that fail where others succeed, or that fail at several problems in a row."""
     lone = {lease for alike in _by("version", leases).values() for lease in lone_failures(alike)}
     failed = _by("problem", (lease for lease in leases if lease.failure))
     unshared = {problem for problem, alike in failed.items() if len(_by("runner", alike)) == 1}
     blamed = {}
     for runner, own in _by("runner", leases).items():
-        # A machine can be broken for one problem only, as by a spoiled copy of its package.
+        # A machine can be broken for just one problem, for example by a damaged copy of its
+        # package.
         scopes = [own, *_by("version", own).values()]
         found = [blame for scope in scopes if (blame := _blame(scope, lone))]
         row = [lease for lease in _since_last_verdict(own) if lease.problem in unshared]
         if found:
             blamed[runner] = max(found, key=lambda blame: blame.is_broken)
         elif count_programs(row) >= SEVERAL and len(_by("problem", row)) > 1:
-            # No other runner shows that these can be judged, but problems rarely break together.
+            # No other runner has shown that these jobs can be judged, but problems rarely break
+            # together.
             is_broken = len(_by("team", row)) >= SEVERAL
             blamed[runner] = Blamed(count_programs(row), row[0].failure, is_broken, others_do_better=False)
     return blamed
@@ -78,7 +86,7 @@ def _blame(own: Sequence[EndedLease], lone: set[EndedLease]) -> Blamed | None:
     judged = [lease for lease in own if not lease.failure]
     teams = {lease.team for lease in _since_last_verdict(own) if lease in lone}
     is_broken = len(teams) >= SEVERAL
-    # Earlier verdicts do not speak for a machine that has just broken.
+    # If a machine has just broken, its earlier verdicts say nothing about it.
     compared = alone if is_broken else alone + judged
     if is_at_fault(alone=count_programs(alone), of=count_programs(compared)):
         return Blamed(count_programs(alone), alone[0].failure, is_broken)
@@ -91,7 +99,11 @@ def _since_last_verdict(own: Sequence[EndedLease]) -> list[EndedLease]:
 
 
 def blamed_problems(leases: Sequence[EndedLease]) -> dict[UUID, Blamed]:
-    """Return the problems that fail on several runners, or on the only one that tried, which judges others."""
+    """Return the problems that fail on several runners.
+
+    If only one runner has tried a problem, the problem is blamed if that runner still judges
+    others.
+    """
     at_fault = {runner for runner, blame in blamed_runners(leases).items() if blame.others_do_better}
     sound = [lease for lease in leases if lease.runner not in at_fault and not lease.is_fallback]
     blamed = {}

@@ -1,4 +1,7 @@
-"""replace_channel_key, add_channel_runner: an operator gives a runner its key for the channel."""
+"""Give runners their keys for the WebSocket channel.
+
+A key is returned once, and only its digest is stored.
+"""
 
 from collections.abc import Iterable
 from contextlib import suppress
@@ -17,10 +20,10 @@ from runners.models import Runner, RunnerState
 
 
 def replace_channel_key(runner: UUID, *, by: str) -> str:
-    """A new key, told this once. Whoever is connected by an older one is cut off, and what it holds goes back at once.
+    """Return a new key. Connections with the old key are closed, and their jobs are requeued.
 
-    Raises NotFound, RunnerNotApproved. The key changes in a transaction of its own, before the jobs are taken: from
-    that commit on the old one claims nothing.
+    The key is replaced first, in its own transaction, so that the old key cannot claim those jobs
+    again. Raises NotFound or RunnerNotApproved.
     """
     key = renew_channel_key(runner)
     take_back_from_channel(runner, by=by)
@@ -28,13 +31,20 @@ def replace_channel_key(runner: UUID, *, by: str) -> str:
 
 
 def take_back_from_channel(runner: UUID, *, by: str) -> None:
-    """Do the second step of `replace_channel_key`. A failure leaves the jobs to their leases, so that the new key is still told."""
+    """Requeue the jobs that a runner holds on the channel.
+
+    A failure is ignored, so that the operator still gets the new key. The leases then simply
+    expire.
+    """
     with suppress(StorageBusy, StorageUnavailable):
         take_back(Job.objects.filter(runner=runner, channel=True), by=by, cause=Cause.KEY_REPLACED)
 
 
 def renew_channel_key(member: UUID) -> str:
-    """Return a new key for a member that registers. It keeps its job, whose result it may have kept through a restart."""
+    """Replace a runner's key, but leave it its jobs.
+
+    A restarted member may still have a result to send.
+    """
     with one_transaction():
         row = Runner.objects.select_for_update().filter(id=member).first()
         if row is None or row.is_fleet:
@@ -47,7 +57,10 @@ def renew_channel_key(member: UUID) -> str:
 
 
 def add_channel_runner(name: str, *, problem_types: Iterable[str], tags: Iterable[str]) -> tuple[UUID, str]:
-    """An approved runner that only ever speaks on the channel, with its key, told this once. Raises TagsCount, TagsLength."""
+    """Add an approved runner that uses only the channel. Return its id and key.
+
+    Raises TagsCount or TagsLength.
+    """
     with runners_lock():
         row = channel_keys.add_runner(storable(name), problem_types=problem_types, tags=tags)
         key, _ = channel_keys.replace(row)

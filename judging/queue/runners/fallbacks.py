@@ -1,4 +1,4 @@
-"""name_fallback: a pool names the pool that helps it. judging/sql/fallbacks/fallback_jobs.sql says which jobs that one is offered."""
+"""Name a pool's fallback, which is another pool that helps it. fallback_jobs.sql says with which jobs."""
 
 from config.shared.contests import contests
 from judging.errors import MalformedRequest, NotFound

@@ -1,4 +1,7 @@
-"""learn_abilities: a fleet can judge what any of its members can. At zero it keeps what it knew last."""
+"""Work out what each fleet can judge, which is whatever any of its members can.
+
+A fleet without members keeps the abilities that it had last.
+"""
 
 import json
 from collections.abc import Iterable
@@ -11,7 +14,8 @@ from judging.transactions import one_read, one_transaction
 from runners.agent.versions import oldest_first
 from runners.models import IS_FLEET, Runner
 
-# Nothing here names a machine, so equal members leave the fleet's row as it is, and the caches that depend on it.
+# These columns are the same for equal machines. So a fleet's row, and the caches that depend on it,
+# do not change whenever a member comes or goes.
 _KINDS = """
 SELECT DISTINCT product, version, problem_types, external, languages, missing_languages, features, versions::text, room_mib, lacks_sandbox
 FROM runners_runner WHERE fleet_id = %s AND state = 'approved'
@@ -26,7 +30,7 @@ def learn_abilities() -> None:
         if all(getattr(fleet, name) == value for name, value in columns.items()):
             continue
         with one_transaction():
-            # A member that has joined meanwhile knows better.
+            # Skip the update if a member has joined meanwhile, because our values may be outdated.
             Runner.objects.filter(id=fleet.id, joined_at=fleet.joined_at).update(**columns)
 
 
@@ -50,7 +54,7 @@ def abilities_of_members(fleet: UUID) -> dict[str, Any]:
         "versions": _merged(compilers),
         "room_mib": None if None in rooms else max(rooms),
     }
-    # Members without a sandbox judge no team, so such work must not start more of them.
+    # Members without a sandbox cannot judge teams' jobs, so such jobs must not start more of them.
     machine: dict[str, Any] = {"isolated": False} if all(unsafe) else {}
     if any(declared is not None for declared in features):
         columns["features"] = _union(features)
@@ -66,7 +70,7 @@ def abilities_of_members(fleet: UUID) -> dict[str, Any]:
 
 
 def _merged(documents: Iterable[str]) -> dict[str, str]:
-    """Return one version for each language, the same one in whichever order the members come."""
+    """Return one compiler version for each language. The order of the members does not matter."""
     merged: dict[str, str] = {}
     for document in sorted(documents):
         merged |= json.loads(document)

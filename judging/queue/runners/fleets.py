@@ -1,6 +1,6 @@
-"""add_fleet, replace_fleet_token, resize_fleet: an operator approves a whole group of runners once.
+"""Let an operator add a fleet, which is a group of runners that are approved together.
 
-A fleet is a row among the runners, so the verbs of `runners.py` pause, retag and revoke it.
+A fleet is stored as a row among the runners, so `operations.py` pauses, retags and revokes it.
 """
 
 import re
@@ -34,12 +34,15 @@ _NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
 
 
 def add_fleet(name: str, *, tags: Iterable[str] = (), max_members: int = USUAL_SIZE) -> tuple[UUID, str]:
-    """Return a new fleet and its token, which is told this once. Raises FleetNameUnusable, FleetSizeUnusable, what `clean_tags` raises."""
+    """Add a fleet, and return its id and its token. The token cannot be read again later.
+
+    Raises FleetNameUnusable, FleetSizeUnusable, TagsCount or TagsLength.
+    """
     if not _NAME.fullmatch(name):
         raise FleetNameUnusable
     _check_size(max_members)
     kept = clean_tags(tags, limits=settings.LIMITS)
-    # Random bytes without a private half: no machine can log in as the fleet itself.
+    # No private key belongs to these random bytes, so no machine can log in as the fleet itself.
     unusable_key = secrets.token_bytes(keys.KEY_BYTES)
     try:
         with runners_lock():
@@ -50,7 +53,8 @@ def add_fleet(name: str, *, tags: Iterable[str] = (), max_members: int = USUAL_S
                 name=name,
                 tags=kept,
                 max_members=max_members,
-                # Until a member says otherwise, it judges what our runner does, in any language. Else no work would wake it.
+                # Until a member joins, assume the abilities of our own runner. Otherwise no job
+                # would make the fleet start a member.
                 problem_types=list(PROBLEM_TYPES),
                 features=sorted(FEATURES),
                 state=RunnerState.APPROVED,
@@ -63,21 +67,25 @@ def add_fleet(name: str, *, tags: Iterable[str] = (), max_members: int = USUAL_S
 
 
 def replace_fleet_token(fleet: UUID, *, old_lasts: timedelta = OLD_TOKEN_LASTS) -> str:
-    """Return a new token. Earlier ones admit runners for at most `old_lasts` more, and members stay.
+    """Return a new token. Earlier tokens stay valid for at most `old_lasts`, and members stay.
 
-    Raises NotFound, FleetRevoked.
+    Raises NotFound or FleetRevoked.
     """
     with runners_lock():
         row = _lock(fleet)
         row.fleet_tokens.filter(expires_at__lte=Clock()).delete()
-        # One that was replaced before keeps its time: it may be the one that is deployed.
+        # A token that was replaced earlier keeps its remaining time, because it may still be
+        # deployed.
         until = Clock() + old_lasts
         row.fleet_tokens.exclude(expires_at__lte=until).update(expires_at=until)
         return _new_token(row)
 
 
 def resize_fleet(fleet: UUID, *, max_members: int) -> None:
-    """Set the largest size. Members beyond it stay. Raises NotFound, FleetRevoked, FleetSizeUnusable."""
+    """Set a fleet's largest size. Members beyond that size stay.
+
+    Raises NotFound, FleetRevoked or FleetSizeUnusable.
+    """
     _check_size(max_members)
     with runners_lock():
         note_in_pools("resized", [_lock(fleet)], reason=f"up to {many(max_members, 'member')}")
@@ -85,7 +93,7 @@ def resize_fleet(fleet: UUID, *, max_members: int) -> None:
 
 
 def _lock(fleet: UUID) -> Runner:
-    """Lock a fleet. Whatever changes the set of its members takes this lock first."""
+    """Lock a fleet. Every change of its members takes this lock first."""
     row = Runner.objects.select_for_update(no_key=True).filter(IS_FLEET, id=fleet).first()
     if row is None:
         raise NotFound("There is no such fleet.")

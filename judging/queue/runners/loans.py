@@ -1,4 +1,4 @@
-"""return_loans: lent runners leave the pool that borrowed them. Retagging ends each loan."""
+"""Return borrowed runners to their own pools."""
 
 from judging.queue.runners.locks import runners_lock
 from judging.queue.runners.operations import retag_runners
@@ -6,7 +6,7 @@ from runners.models import Runner, lent_to
 
 
 def return_loans(pool: str) -> list[Runner]:
-    """Take this pool, and no other, from the runners that are lent to it. Return them."""
+    """Remove this pool from the tags of the runners that are lent to it, and return those runners."""
     with runners_lock():
         runners = list(lent_to(pool))
         for runner in runners:

@@ -1,4 +1,4 @@
-"""The locks on runners: the turn that operators' changes take, and the rows that runners' own calls lock too."""
+"""Locks for changing runners: one for all operators' changes, and those on the runners' own rows."""
 
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager
@@ -18,7 +18,7 @@ SELECT id FROM runners_runner
 WHERE id = ANY (%(ids)s::uuid[] || ARRAY(SELECT fleet_id FROM runners_runner WHERE id = ANY (%(ids)s::uuid[])))
 ORDER BY max_members IS NULL, id FOR NO KEY UPDATE
 """
-# A statement of its own, so that it sees the members that joined while the fleet's lock was awaited.
+# This is a second statement, so that it sees members that joined while we waited for the fleet.
 _LOCK_MEMBERS = "SELECT id FROM runners_runner WHERE fleet_id = ANY (%(ids)s::uuid[]) ORDER BY id FOR NO KEY UPDATE"
 # Revoking and replacing a key take FOR UPDATE. A stronger lock here would hold up the runner's other workers.
 _STATE = "SELECT state FROM runners_runner WHERE id = %s FOR KEY SHARE"
@@ -28,7 +28,8 @@ _STATE = "SELECT state FROM runners_runner WHERE id = %s FOR KEY SHARE"
 def runners_lock() -> Iterator[None]:
     """Provide a transaction in which no other operator changes a runner, a fleet or a pool.
 
-    Every such verb takes this turn itself. A caller takes it earlier only to read or to try something first.
+    Each operation takes this lock itself. A caller takes it earlier only to read or check something
+    first.
     """
     with joint_transaction():
         take_turn("change runners")
@@ -36,18 +37,25 @@ def runners_lock() -> Iterator[None]:
 
 
 def lock_with_members(runners: Collection[UUID]) -> list[UUID]:
-    """Lock runners and fleets, under `runners_lock`. Return their ids and those of their members. Raises NotFound."""
+    """Lock runners and fleets with their members, and return all their ids. Raises NotFound.
+
+    The caller must hold `runners_lock`.
+    """
     named = {"ids": list(runners)}
     with connection.cursor() as cursor:
         cursor.execute(_LOCK_WITH_FLEETS, named)
-        if not {str(runner) for (runner,) in cursor.fetchall()}.issuperset(map(str, runners)):
+        found = {str(runner) for (runner,) in cursor.fetchall()}
+        if not found.issuperset(map(str, runners)):
             raise NotFound
         cursor.execute(_LOCK_MEMBERS, named)
         return [*runners, *(member for (member,) in cursor.fetchall())]
 
 
 def is_approved(runner: UUID) -> bool:
-    """Return True if a runner is approved, and keep it so until this transaction ends. Its key stays too."""
+    """Return True if a runner is approved.
+
+    Its state and key then cannot change until this transaction ends.
+    """
     with prepared_cursor() as cursor:
         cursor.execute(_STATE, [runner])
         return bool(cursor.fetchone() == (RunnerState.APPROVED,))

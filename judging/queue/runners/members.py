@@ -1,7 +1,8 @@
-"""join, leave, forget_gone: runners come into a fleet and go, without an operator.
+"""Let runners join and leave a fleet without an operator.
 
-A thousand can join or leave in a minute, in the process that also serves claims. So the usual path is prepared SQL: building
-the same queries with the ORM took several times as long as running them.
+A thousand runners can join or leave in a minute, in the process that also serves claims. So the
+usual path uses prepared SQL: building these queries with the ORM takes several times as long as
+running them.
 """
 
 from contextlib import suppress
@@ -39,14 +40,18 @@ from runners.registration import Introduction, prove
 
 IN_A_SWEEP = 200
 PAUSED_KEPT = timedelta(hours=24)
-"""A member that was paused alone is remembered so long, or a restart would end its pause."""
+"""A member that was paused by itself is remembered for this long, so that a restart does not end its pause."""
 MOST_REPLACED = 5
-"""Of a fleet's unwell members. If its image is broken, each replacement would ask for another."""
+"""At most this many unwell members are replaced.
+
+With a broken image, each replacement would need another.
+"""
 _LEAVING_TRIES = 3
 
 _IS_KNOWN = "SELECT EXISTS (SELECT FROM runners_runner WHERE fingerprint = %s)"
 _LOCK = "SELECT FROM runners_runner f JOIN runners_fleettoken t ON t.fleet_id = f.id WHERE t.digest = %s FOR NO KEY UPDATE OF f"
-# A statement of its own, so that it sees the members and tokens that were committed while the lock was awaited.
+# This is a second statement, so that it sees the members and tokens that were committed while we
+# waited for the lock.
 _FLEET = """
 SELECT f.id, f.name, f.state, f.max_members, (SELECT count(*) FROM runners_runner m WHERE m.fleet_id = f.id AND m.state = 'approved'),
     f.tags, f.paused_at, f.paused_reason, f.paused_by
@@ -61,12 +66,12 @@ SELECT judge_forget_members(%(fleet)s, ARRAY(SELECT m.id FROM runners_runner m
         AND NOT judge_answers(m.id, m.product, m.last_seen_at, %(silent)s, %(connected)s)
     ORDER BY m.id FOR UPDATE))
 """
-# The members for which the demand asks another take no place.
+# A member that the fleet is asked to replace does not count towards its size.
 _PLACES_TAKEN = """
 SELECT count(*) - least(count(*) FILTER (WHERE judge_is_unwell(fault, product, version, max_members) OR withdrawn <> '{}'), %s)
 FROM runners_runner WHERE fleet_id = %s AND state = 'approved' AND NOT paused_alone
 """
-# Always before its members, or two transactions could wait for each other.
+# Always lock a fleet before its members, or two transactions could deadlock.
 _LOCK_FLEET_OF = """
 SELECT FROM runners_runner f JOIN runners_runner m ON m.fleet_id = f.id
 WHERE m.id = ANY (%s::uuid[]) FOR NO KEY UPDATE OF f
@@ -99,18 +104,19 @@ def _ask(statement: str, values: Any) -> Any:
         return cursor.fetchone() if cursor.description else None
 
 
-def join(said: Introduction, *, token: str) -> Runner:
-    """Approve a key as a member of the token's fleet, with the fleet's pools. A known key must sign its challenge.
+def join(introduction: Introduction, *, token: str) -> Runner:
+    """Approve a key as a member of the token's fleet, with the fleet's pools.
 
-    Raises what `register` raises, FleetTokenWrong, FleetRevoked, FleetForeign, FleetFull.
+    A key that is known already must sign its challenge. Raises FleetTokenWrong, FleetRevoked,
+    FleetForeign, FleetFull, and the refusals of `register`.
     """
-    raw = said.key()
+    raw = introduction.key()
     fingerprint = keys.fingerprint(raw)
     with one_read():
         [is_known] = _ask(_IS_KNOWN, [fingerprint])
         if is_known:
-            prove(said, raw, fingerprint)
-    columns = said.refreshed()
+            prove(introduction, raw, fingerprint)
+    columns = introduction.refreshed()
     try:
         with one_transaction():
             fleet = _lock(token)
@@ -125,7 +131,8 @@ def join(said: Introduction, *, token: str) -> Runner:
                 member = Runner.objects.get(id=known.id)
             _ask(_NOTE_JOINING, [fleet.id])
             if fleet.members == 0:
-                # Later members are left to the sweep, so that a join never reads the whole fleet.
+                # For later members the reaper does this, so that joining never reads the whole
+                # fleet.
                 Runner.objects.filter(id=fleet.id).update(**abilities_of_members(fleet.id))
     except IntegrityError as error:
         # Another call has registered this key meanwhile. The next try must sign.
@@ -134,7 +141,7 @@ def join(said: Introduction, *, token: str) -> Runner:
 
 
 def _lock(token: str) -> _Fleet:
-    """Lock the fleet that a token admits to. Raises FleetTokenWrong, FleetRevoked."""
+    """Lock the fleet that a token belongs to. Raises FleetTokenWrong or FleetRevoked."""
     digest = keys.digest(token)
     _ask(_LOCK, [digest])
     row = _ask(_FLEET, [digest])
@@ -156,6 +163,7 @@ def _is_newcomer(known: Runner, fleet: _Fleet) -> bool:
 
 
 def _decisions_of(fleet: _Fleet) -> dict[str, Any]:
+    """Return the columns that a new member inherits from its fleet."""
     return {
         "fleet_id": fleet.id,
         "state": RunnerState.APPROVED,
@@ -168,20 +176,26 @@ def _decisions_of(fleet: _Fleet) -> dict[str, Any]:
 
 
 def _make_room(fleet: _Fleet) -> None:
-    """Raise FleetFull unless the fleet can take one more. A killed member must not keep its replacement out."""
+    """Raise FleetFull unless the fleet can take one more member.
+
+    Silent members are forgotten first, so that a killed member does not keep its replacement out.
+    """
     if fleet.members < fleet.max_members:
         return
     limits = settings.LIMITS
-    _ask(_FORGET_SILENT, {"fleet": fleet.id, "silent": limits.silent_after, "connected": limits.connected_within})
+    _ask(
+        _FORGET_SILENT,
+        {"fleet": fleet.id, "silent": limits.silent_after, "connected": limits.connected_within},
+    )
     [taken] = _ask(_PLACES_TAKEN, [MOST_REPLACED, fleet.id])
     if taken >= fleet.max_members:
         raise FleetFull(f"The fleet {fleet.name} has reached its largest size of {fleet.max_members}.")
 
 
 def leave(member: UUID) -> None:
-    """Forget a member that signs off, unless it is paused alone. A job that it holds goes back as after a release.
+    """Forget a member that signs off, and release its jobs.
 
-    Raises NotAMember, RunnerNotApproved.
+    A member that was paused by itself is kept. Raises NotAMember or RunnerNotApproved.
     """
     for _ in range(_LEAVING_TRIES):
         with one_transaction():
@@ -196,7 +210,8 @@ def leave(member: UUID) -> None:
                 raise NotAMember
             if forgotten:
                 return
-            # A claim of its own that still waits must not get the job again.
+            # End its logins, so that a claim of this member that is still waiting does not get the
+            # job again.
             BearerToken.objects.filter(runner=member).delete()
             ChannelKey.objects.filter(runner=member).delete()
             held = list(Job.objects.filter(runner=member, state=JobState.RUNNING).values_list("id", "token", "heard"))
@@ -242,7 +257,11 @@ def forget_gone() -> int:
 
 
 def _set_deadlines(silent: QuerySet[Runner]) -> None:
-    """The time counts from the sweep that notices a silence. After an outage of the site, all members are silent at first."""
+    """Give silent members a deadline to answer.
+
+    It counts from now, and not from their last contact, because after an outage of the site all
+    members are silent at first.
+    """
     with one_transaction():
         free = silent.select_for_update(no_key=True, skip_locked=True)
         noticed = list(free.values_list("id", flat=True))

@@ -1,7 +1,7 @@
-"""approve, pause, resume, revoke, retag, forget: an operator decides what a runner may judge, and its jobs follow.
+"""Let an operator approve, pause, resume, revoke, retag and forget runners.
 
-Said of a fleet, each also applies to its members. Reports and claims wait for the rows that a verb has locked,
-so it writes any number of runners with the same few statements.
+An operation on a fleet also applies to its members. Claims and reports wait for the runners that an
+operation has locked, so each operation uses the same few statements for any number of runners.
 """
 
 import json
@@ -13,7 +13,14 @@ from django.db import connection
 from django.db.models import Q, QuerySet
 
 from config.shared.database import Clock
-from judging.errors import FleetDecides, NotFound, RunnerNotRevoked, RunnerRevoked, StorageBusy, StorageUnavailable
+from judging.errors import (
+    FleetDecides,
+    NotFound,
+    RunnerNotRevoked,
+    RunnerRevoked,
+    StorageBusy,
+    StorageUnavailable,
+)
 from judging.models import Job
 from judging.notify import Concerns, announce
 from judging.queue.lock import lock_job
@@ -36,12 +43,12 @@ WHERE id = ANY (%s::uuid[])
 
 
 def _named(runners: Collection[UUID]) -> QuerySet[Runner]:
-    """Return what the pools' history needs of these runners."""
+    """Return these runners, with the columns that the pools' history needs."""
     return Runner.objects.filter(id__in=runners).only("name", "tags")
 
 
 def approve(runner: UUID) -> None:
-    """Let a pending key judge. Raises NotFound, and RunnerRevoked: an approval never overtakes a revocation."""
+    """Approve a pending runner. Raises NotFound, and RunnerRevoked if it was revoked meanwhile."""
     with runners_lock():
         pending = list(_named([runner]).filter(state=RunnerState.PENDING))
         if registration.approve(runner):
@@ -55,14 +62,14 @@ def approve(runner: UUID) -> None:
 
 
 def pause_runner(runner: UUID, *, reason: str, by: str = "system") -> None:
-    """Do what `pause_runners` does, for one."""
+    """Pause one runner. See `pause_runners`."""
     pause_runners([runner], reason=reason, by=by)
 
 
 def pause_runners(runners: Collection[UUID], *, reason: str, by: str = "system") -> None:
-    """Give runners no new jobs until they are resumed; they keep what they hold. Raises NotFound.
+    """Give runners no new jobs until they are resumed. They finish the jobs that they hold.
 
-    A paused one keeps its first time, reason and actor.
+    A runner that is paused already keeps its first time and reason. Raises NotFound.
     """
     with runners_lock():
         concerned = lock_with_members(runners)
@@ -70,12 +77,12 @@ def pause_runners(runners: Collection[UUID], *, reason: str, by: str = "system")
         running = Runner.objects.filter(id__in=concerned, paused_at=None)
         running.update(paused_at=Clock(), paused_reason=storable(reason)[:500], paused_by=by)
         Runner.objects.filter(id__in=runners, fleet__isnull=False).update(paused_alone=True)
-        # Their own waiting claims look again, and wait no longer for work that others must hear of.
+        # Wake their waiting claims, so that these no longer use up announcements of new work.
         announce(*map(Concerns, concerned))
 
 
 def resume_runner(runner: UUID) -> None:
-    """Do what `resume_runners` does, for one."""
+    """Resume one runner. See `resume_runners`."""
     resume_runners([runner])
 
 
@@ -95,21 +102,25 @@ def resume_runners(runners: Collection[UUID]) -> None:
 
 
 def describe_machine(runner: UUID, *, machine: str) -> None:
-    """Store a runner's new `machine`, which is compact JSON. Its next claim goes by that."""
+    """Store a runner's new description of its machine, which is compact JSON.
+
+    Its next claim uses that.
+    """
     with one_transaction():
         if registration.describe(runner, machine):
             announce(Concerns(runner))
 
 
 def revoke(runner: UUID, *, by: str, reason: str) -> list[UUID]:
-    """End a key for ever, and return the jobs that it held. They go back at once, their deliveries counted."""
+    """Revoke a runner's key for ever. Requeue the jobs that it held, and return their ids."""
     return take_back_revoked(end_keys([runner], reason=reason), by=by)
 
 
 def end_keys(runners: Collection[UUID], *, reason: str = "") -> list[UUID]:
-    """Do the first step of a revocation. Return the runners with their members. Raises NotFound.
+    """Revoke runners' keys, and return the runners with their members. Raises NotFound.
 
-    From its commit on they get no job, and no late result of theirs counts. Only then call `take_back_revoked`.
+    Once this has committed, they get no job and their late results do not count. Only then call
+    `take_back_revoked`.
     """
     with runners_lock():
         concerned = lock_with_members(runners)
@@ -120,16 +131,19 @@ def end_keys(runners: Collection[UUID], *, reason: str = "") -> list[UUID]:
 
 
 def take_back_revoked(runners: Collection[UUID], *, by: str) -> list[UUID]:
-    """Return the jobs of revoked runners to the queue, and list them. After a failure or a crash the sweep does that."""
+    """Requeue the jobs of revoked runners, and return their ids.
+
+    After a failure, the reaper does the rest.
+    """
     try:
         return take_back(Job.objects.filter(runner__in=runners), by=by, cause=Cause.REVOKED)
     except (StorageBusy, StorageUnavailable) as refusal:
-        # Its usual sentence says that nothing was changed.
+        # The usual message says that nothing was changed, but the keys are revoked.
         raise type(refusal)(JOBS_LEFT) from refusal
 
 
 def take_back(jobs: QuerySet[Job], *, by: str, cause: Cause) -> list[UUID]:
-    """End the leases of those of these jobs that still lack a result, and return the jobs' ids."""
+    """Requeue those of these jobs that are running and have no result yet. Return their ids."""
     with one_read():
         held = list(jobs.filter(state=JobState.RUNNING).values_list("id", "token"))
     return [job for job, token in held if _take_back(job, token=token, by=by, cause=cause)]
@@ -139,7 +153,7 @@ def _take_back(job: UUID, *, token: UUID | None, by: str, cause: Cause) -> bool:
     with one_transaction():
         locked = lock_job(job)
         row = locked.jobs[job]
-        # A report that was committed before stays: the first commit decides.
+        # If a report was committed first, its result stands.
         if row.token != token or row.outcome is not None:
             return False
         locked.end_lease(job, RecordType.REQUEUED, actor=by, cause=cause)
@@ -148,14 +162,14 @@ def _take_back(job: UUID, *, token: UUID | None, by: str, cause: Cause) -> bool:
 
 
 def retag(runner: UUID, *, tags: Iterable[str]) -> list[str]:
-    """Do what `retag_runners` does, for one. Return its tags as they are kept."""
+    """Retag one runner, and return its stored tags. See `retag_runners`."""
     return retag_runners({runner: tags})[runner]
 
 
 def retag_runners(tags: Mapping[UUID, Iterable[str]]) -> dict[UUID, list[str]]:
-    """Give each of these runners other tags, from its next claim on. Return the tags as they are kept.
+    """Give runners new tags, which apply from their next claims.
 
-    Raises NotFound, FleetDecides, TagsCount, TagsLength.
+    Return the tags as they are stored. Raises NotFound, FleetDecides, TagsCount or TagsLength.
     """
     kept = {runner: clean_tags(wanted, limits=settings.LIMITS) for runner, wanted in tags.items()}
     by_text = {str(runner): its_tags for runner, its_tags in kept.items()}
@@ -174,18 +188,18 @@ def retag_runners(tags: Mapping[UUID, Iterable[str]]) -> dict[UUID, list[str]]:
 
 
 def _note_retags(runners: Iterable[Runner], tags: Mapping[str, list[str]]) -> None:
-    """Note each move in the pools that the runner had, and in those that it has now."""
+    """Note each runner's move in the history of its old pools and of its new ones."""
     changes = []
     for runner in runners:
         pools = set(pools_of(tags[str(runner.id)]))
         if pools != runner.pools:
             move = f" from {listed(sorted(runner.pools))} to {listed(sorted(pools))}"
             changes.append((runner, pools | runner.pools, move))
-    note_changes(changes, verb=RETAGGED)
+    note_changes(changes, action=RETAGGED)
 
 
 def _end_loans(tags: Mapping[UUID, list[str]]) -> None:
-    """A loan ends when the runner leaves that pool, or has no pool of its own to go back to."""
+    """End a runner's loan if the runner has left that pool, or has no pool of its own to return to."""
     loans = list(Loan.objects.filter(runner__in=tags))
     lent = {(loan.runner_id, loan.pool) for loan in loans}
     ended = []
@@ -198,7 +212,10 @@ def _end_loans(tags: Mapping[UUID, list[str]]) -> None:
 
 
 def forget(runner: UUID) -> None:
-    """Remove a revoked key's row. Its history stays under its id. Raises NotFound, RunnerNotRevoked."""
+    """Delete a revoked runner.
+
+    Its history stays under its id. Raises NotFound or RunnerNotRevoked.
+    """
     with runners_lock():
         lock_with_members([runner])
         note_in_pools("forgot", _named([runner]).filter(state=RunnerState.REVOKED))

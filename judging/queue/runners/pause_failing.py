@@ -1,4 +1,4 @@
-"""pause_failing: pause a runner that is at fault and brings no verdict any more, if others can do its work."""
+"""Pause a runner that keeps failing by its own fault, if other runners can do its work."""
 
 import re
 from collections.abc import Iterator
@@ -18,9 +18,11 @@ from judging.transactions import one_read
 log = structlog.get_logger()
 
 _UP_TO_A_TEAM = re.compile(r"the judge .+:\S+ |this runner has no toolchain")
-"""A function's failure or a missing language. A team can cause these on just one sound runner."""
+"""Matches failures that a team can cause on a sound runner: a judge function's error, or a missing
+language.
+"""
 
-# OFFSET 0 first leaves out the runners without failures, which are nearly all.
+# OFFSET 0 makes the planner first drop the runners without failures, which are nearly all.
 _HELD_BACK = """
 SELECT u.id, u.name FROM (SELECT id, name FROM runners_runner WHERE state = 'approved' AND paused_at IS NULL AND id IN (
     SELECT runner_id FROM judging_delivery WHERE failure <> '' AND ended_at > (SELECT judge_now()) - interval '1 hour') OFFSET 0) u
@@ -32,8 +34,9 @@ SELECT id, name FROM ({_HELD_BACK}) u, judge_held_back(u.id) versions WHERE EXIS
     WHERE left(head_needs, 36) = ANY (versions) AND judge_has_stand_in(u.id, lane_id, head_needs, %(seen)s::interval))
     OR judge_left_to_fallback(versions, %(silent)s::interval, %(seen)s::interval) <> '{{}}'
 """
-# Half of the connected runners go on, because a fault that most show is not that of one machine.
-# Its work is every lane that it serves, what waits for it now, and what it has lately claimed.
+# At least half of the connected runners must stay, because a fault that most of them show is not
+# one machine's fault. Others must also be able to take the runner's work: its lanes, the jobs that
+# wait for it, and the kinds of job that it has lately claimed.
 _CAN_BE_SPARED = """
 SELECT 2 * (count(paused_at) + 1) <= count(*) AND NOT EXISTS (
     SELECT FROM (SELECT id, '' FROM judging_lane
@@ -48,8 +51,8 @@ FROM runners_runner WHERE state = 'approved' AND last_seen_at > (SELECT judge_no
 
 @one_read()
 def pause_failing() -> int:
-    """Return how many runners were paused."""
-    # Nearly every sweep ends here, and so never waits for an operator.
+    """Pause the broken runners that can be spared, and return their number."""
+    # Check without the lock first, so that the reaper rarely has to wait for an operator.
     if not any(can_be_spared(runner) for runner, _, _ in _at_fault()):
         return 0
     paused = []
@@ -71,7 +74,7 @@ def _at_fault() -> Iterator[tuple[UUID, str, str]]:
         cursor.execute(_HELD_BACK)
         names = dict(cursor.fetchall())
     leases = recent_leases() if names else []
-    # A reported failure can be the program's doing, until some runner has judged that program.
+    # A reported failure may be the program's fault, unless some runner has judged that program.
     judged = {lease.program for lease in leases if not lease.failure}
     compared = [lease for lease in leases if lease.program in judged or not lease.was_reported]
     proven = blamed_runners([lease for lease in compared if not _UP_TO_A_TEAM.match(lease.failure)])

@@ -1,4 +1,4 @@
-"""Note in each pool's history what an operator does to its runners. The entries outlast a retag or a removal."""
+"""Note in each pool's history what operators do to its runners. The entries outlast the runners."""
 
 import json
 from collections.abc import Iterable, Sequence
@@ -16,28 +16,35 @@ RETAGGED = "retagged"
 
 
 class RunnersChange(NamedTuple):
-    """It reads "`verb` the runners`rest`". `names` are by the runners' ids."""
+    """An entry in a pool's history. It reads: `action`, the runners' names, then `rest`."""
 
-    verb: str
+    action: str
     rest: str
     names: dict[str, str]
+    """The runners' names by their ids."""
 
 
-def note_in_pools(verb: str, runners: Iterable[Runner], *, reason: str = "") -> None:
-    """Call this in the verb's transaction, with the runners that it changes."""
+def note_in_pools(action: str, runners: Iterable[Runner], *, reason: str = "") -> None:
+    """Note an action, such as "paused", in these runners' pools.
+
+    Call this in the operation's transaction.
+    """
     rest = f": {storable(reason)}" if reason else ""
-    note_changes([(runner, runner.pools, rest) for runner in runners], verb=verb)
+    note_changes([(runner, runner.pools, rest) for runner in runners], action=action)
 
 
-def note_changes(changes: Sequence[tuple[Runner, Iterable[str], str]], *, verb: str) -> None:
-    """Do the same where each runner has its own pools and `rest`. What the server does by itself raises an alert instead."""
+def note_changes(changes: Sequence[tuple[Runner, Iterable[str], str]], *, action: str) -> None:
+    """Note an action for (runner, pools, rest) triples.
+
+    Only operators' actions are noted. What the server does by itself raises an alert instead.
+    """
     kind, _, account = signer().partition(":")
     if kind != "user" or not changes:
         return
     by_entry: dict[tuple[str, str], RunnersChange] = {}
     for runner, pools, rest in changes:
         for pool in pools:
-            change = by_entry.setdefault((rest, pool), RunnersChange(verb, rest, {}))
+            change = by_entry.setdefault((rest, pool), RunnersChange(action, rest, {}))
             change.names[str(runner.id)] = runner.name
 
     ids = dict(Pool.objects.filter(name__in={pool for _, pool in by_entry}).values_list("name", "id"))
@@ -56,13 +63,13 @@ def note_changes(changes: Sequence[tuple[Runner, Iterable[str], str]], *, verb: 
 
 
 def _message(change: RunnersChange) -> str:
-    """Django's page of the history shows `changed`, and passes over the other member."""
-    words = f"runners: {change.verb} {listed(sorted(change.names.values()))}{change.rest}"
+    """Return an entry's JSON. Django's history page shows `changed`, and ignores `runners`."""
+    words = f"runners: {change.action} {listed(sorted(change.names.values()))}{change.rest}"
     return json.dumps([{"changed": {"fields": [words.removesuffix(".")]}, "runners": change}])
 
 
 def change_in(entry: LogEntry) -> RunnersChange | None:
-    """Return None for an entry about the pool itself."""
+    """Return the change that an entry describes, or None if the entry is about the pool itself."""
     try:
         return RunnersChange(*json.loads(entry.change_message)[0]["runners"])
     except (ValueError, LookupError, TypeError):

@@ -1,4 +1,4 @@
-"""forget_unapproved: remove the pending keys that no longer call. Each can register again."""
+"""Delete pending runners that no longer call. Each of them can register again."""
 
 from datetime import timedelta
 
@@ -16,7 +16,10 @@ BATCH = 500
 
 
 def forget_unapproved() -> str:
-    """Return a sentence for `prune`, or an empty one. A key stays if an operator has done anything with it."""
+    """Delete old pending runners, and return a sentence for `prune` if there were any.
+
+    A runner stays if an operator has done anything with it.
+    """
     history = LogEntry.objects.filter(
         content_type__app_label="runners",
         content_type__model="runner",
@@ -28,7 +31,7 @@ def forget_unapproved() -> str:
     while True:
         with one_transaction():
             locked = list(old.select_for_update(skip_locked=True).values_list("id", flat=True)[:BATCH])
-            # Asked again, because only a later statement is sure to see the whole history.
+            # Check again, because only a statement after the lock is sure to see the whole history.
             _, deleted = old.filter(id__in=locked).delete()
         forgotten += deleted.get(Runner._meta.label, 0)
         if len(locked) < BATCH:

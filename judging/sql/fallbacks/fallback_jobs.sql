@@ -1,8 +1,9 @@
--- The waiting jobs that a runner or a fleet is offered as a fallback: up to p_most of each lane, version and language.
+-- List the waiting jobs that a runner or fleet may take as a fallback, up to p_most for each lane
+-- and value of the needs.
 --
--- They have waited for a minute, have no class after p_last_class, and are not in p_but.
--- The caller checks the runner's approval and pause, and maintenance.
--- A lane without such a job costs one step in an index, however many rejudgings wait in it.
+-- They have waited for a minute, have no priority after p_last_class, and are not in p_but. The
+-- caller checks maintenance, and that the runner is approved and not paused. A lane without such a
+-- job costs one step in an index, however many rejudges wait in it.
 CREATE OR REPLACE FUNCTION judge_fallback_jobs(p_runner uuid, p_most integer, p_last_class integer DEFAULT 2, p_but uuid[] DEFAULT '{}')
 RETURNS TABLE (thread uuid, n bigint, job uuid, priority smallint, place bigint, lane_id uuid, needs text, config text)
 LANGUAGE plpgsql STABLE AS $$
@@ -23,7 +24,7 @@ BEGIN
             SELECT w.needs FROM judge_waiting_needs(lane.id) w
             WHERE w.priority <= p_last_class AND NOT judge_is_held(lane.hold, w.needs)
         LOOP
-            -- BETWEEN, as in pick.sql.
+            -- pick.sql explains the BETWEEN.
             RETURN QUERY SELECT t.id, t.n, t.head, t.head_priority, t.head_place, lane.id, t.head_needs, lane.config
                 FROM judging_thread t, LATERAL (SELECT o.fence, o.cap FROM judging_job o WHERE o.id = t.head OFFSET 0) j
                 WHERE t.lane_id = lane.id AND t.claimable AND t.head_needs BETWEEN heap.needs AND heap.needs

@@ -1,7 +1,9 @@
--- The fallbacks of a lane's pools, and what keeps each from the jobs with these needs (needs.sql), or from just p_job.
+-- List the fallbacks of a lane's pools, and say what keeps each from jobs with these needs, or from
+-- just p_job.
 --
--- `hindrance` is empty if it takes them. Otherwise it is an answer of kept_from_fallback.sql, or says how near its best runner comes.
--- judging/capacity/fallbacks.py has the words. p_silent and p_connected are those of answers.sql.
+-- `hindrance` is empty if the fallback takes them. Otherwise it is an answer of
+-- kept_from_fallback.sql, or says what its best runner lacks. judging/capacity/fallbacks.py turns
+-- it into a sentence. answers.sql explains p_silent and p_connected.
 CREATE OR REPLACE FUNCTION judge_fallbacks_for(p_lane uuid, p_needs text, p_silent interval, p_connected interval, p_job uuid DEFAULT NULL)
 RETURNS TABLE (pool text, hindrance text) LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -33,7 +35,7 @@ BEGIN
                     WHEN h.fits NOT IN ('yes', 'unwell') THEN 'no runner'
                     WHEN h.paused OR h.fits = 'unwell' THEN 'away'
                     WHEN h.can_start AND h.id = ANY (out_of_tries) THEN 'out of tries'
-                    -- As in obstacles.sql, a fleet that has members is as good as they are.
+                    -- As in obstacles.sql, a fleet that has members is judged by those.
                     WHEN h.can_start THEN CASE WHEN judge_members(h.id, p_silent, p_connected, 1) = 0 THEN '' ELSE 'no runner' END
                     WHEN judge_kind_answers(k.kind, room, p_silent, p_connected, out_of_tries || held_back) THEN ''
                     WHEN held_back <> '{}' AND judge_kind_answers(k.kind, room, p_silent, p_connected, out_of_tries) THEN 'failed'

@@ -1,9 +1,11 @@
--- The runners that serve the fallback of one of a lane's pools, and none of its pools. The other columns are those of runners_for.sql.
+-- List the runners that serve a fallback of a lane, but none of the lane's own pools. The columns
+-- are those of runners_for.sql.
 --
--- `fits` is 'no sandbox' also in a trial run. Nobody chose it for this work, so it never helps.
--- One with less memory than the job asks for is left out even if no runner of the pool has more: it would only fail.
+-- A runner without a sandbox never helps, even in a trial run, because nobody chose it for this
+-- work. A runner with less memory than the job asks for is always left out, because it would only
+-- fail.
 --
--- One SELECT, as runners_for.sql is.
+-- This is a single SELECT, so that PostgreSQL inlines it.
 CREATE OR REPLACE FUNCTION judge_helpers_for(p_lane uuid, p_needs text)
 RETURNS TABLE (id uuid, pool text, approved boolean, paused boolean, fits text, can_start boolean) LANGUAGE sql STABLE AS $$
 SELECT m.id, f.name::text, m.approved, m.paused,

@@ -1,8 +1,9 @@
--- The waiting jobs that a runner leaves to a fallback, while it is held back from these versions (held_back.sql).
+-- Return the waiting jobs that a runner leaves to a fallback while it is held back from these
+-- versions (held_back.sql).
 --
--- has_stand_in.sql answers for a pool's own runners, which can take all jobs with the same needs. A fallback can take only some.
--- This is the answer of takers.sql for many jobs. Its two limits keep a claim quick: past them the runner may try a job once,
--- and others_first.sql then leaves that job to the fallback.
+-- A fallback can take only some of the jobs with equal needs, so they are listed one by one. The
+-- two limits keep a claim fast. Beyond them, the runner may try a job once, and others_first.sql
+-- then leaves that job to the fallback.
 CREATE OR REPLACE FUNCTION judge_left_to_fallback(p_versions text[], p_silent interval, p_connected interval) RETURNS uuid[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -17,7 +18,7 @@ BEGIN
     LOOP
         spares := ARRAY(SELECT s.id FROM judge_spares_for(heap.id, heap.needs, p_silent, p_connected) s LIMIT 20);
         CONTINUE WHEN spares = '{}';
-        -- BETWEEN, as in pick.sql.
+        -- pick.sql explains the BETWEEN.
         jobs := jobs || ARRAY(
             SELECT j.id FROM (
                 SELECT t.head FROM judging_thread t

@@ -1,8 +1,8 @@
--- The runners and fleets that no longer get this job as a fallback.
+-- Return the runners and fleets that no longer get this job as a fallback.
 --
--- A fallback's leases are not counted against the job, so only these limits keep a job that breaks every runner from going round
--- for ever. A runner gets a job twice. A fleet gets it five times in all, because it replaces its members. Every lease counts here,
--- unless the server missed a file.
+-- A fallback's leases do not count as the job's tries. So without these limits, a job that breaks
+-- every runner would circle for ever. A runner gets a job twice. A fleet gets it five times in all,
+-- because it replaces its members. Every lease counts here, unless the server missed a file.
 CREATE OR REPLACE FUNCTION judge_out_of_tries(p_job uuid) RETURNS uuid[] LANGUAGE plpgsql STABLE AS $$
 DECLARE
     runners uuid[];

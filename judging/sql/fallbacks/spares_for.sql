@@ -1,8 +1,9 @@
--- The runners of a lane's fallbacks that could take jobs with these needs now: they fit, answer (answers.sql), and are not held back.
+-- List the fallback runners that could take a lane's jobs with these needs now. They fit, answer,
+-- and are not held back.
 --
--- takers.sql adds what depends on one job. fallbacks_for.sql asks the same of each kind of runner, for the pages.
---
--- One SELECT, so that a caller's EXISTS or LIMIT stops it early.
+-- takers.sql adds the conditions on a single job. fallbacks_for.sql asks the same of each kind of
+-- runner, for the pages. This is a single SELECT, so that a caller's EXISTS or LIMIT stops it
+-- early.
 CREATE OR REPLACE FUNCTION judge_spares_for(p_lane uuid, p_needs text, p_silent interval, p_connected interval)
 RETURNS TABLE (id uuid) LANGUAGE sql STABLE AS $$
 SELECT h.id FROM (

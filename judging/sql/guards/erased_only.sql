@@ -1,7 +1,9 @@
--- Refuse to change or delete what was sent, or a result, unless the ledger says that the submission is erased.
+-- Refuse to change or delete a submission's content or results, unless the ledger says that it was
+-- erased.
 --
--- The triggers name the kind of row, and its column with the submission's id. The audit compares what is left with the record.
--- The site's role can insert any record. So one that names a submission that could count, or stands in another thread, opens nothing.
+-- Each trigger passes the kind of row, and the column that has the submission's id. The audit
+-- compares what is left with the record. The site's role can insert any record, so a record is
+-- ignored if its submission could still count, or if it is in another thread.
 CREATE OR REPLACE FUNCTION judge_erased_only() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 DECLARE
     submission uuid := to_jsonb(OLD)->>TG_ARGV[1];

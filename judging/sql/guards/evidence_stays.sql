@@ -1,7 +1,8 @@
--- Refuse every change of what verdicts rest on: who sent what and when, and the packages that judged it.
--- erased_only.sql guards the content and the results.
+-- Refuse every change of what verdicts rest on: who sent what and when, and the packages that
+-- judged it. erased_only.sql guards the content and the results.
 --
--- A trigger that names columns runs only for statements that set one of them, so claims, reports and renewals pay nothing.
+-- A trigger that names columns runs only for statements that set one of them, so claims, reports
+-- and renewals are not slowed.
 CREATE OR REPLACE FUNCTION judge_evidence_stays() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
     RAISE EXCEPTION 'a % stays as it is: % is refused', TG_ARGV[0], TG_OP USING ERRCODE = 'AZ002';

@@ -1,7 +1,8 @@
--- The rules that every row of the job table must keep. The table's only CHECK constraint, `job_holds`, calls this function.
+-- Check the rules that every row of the job table must keep. The table's only CHECK constraint,
+-- `job_holds`, calls this.
 --
--- One function instead of eleven constraints, because PostgreSQL compiles each CHECK anew for every statement that writes:
--- that was more than half of the time of an update. The error names the broken rule as if it were a constraint of its own.
+-- Separate constraints would double the time of an UPDATE, because PostgreSQL compiles each one
+-- again for every statement. The error names the broken rule as if it were a constraint of its own.
 CREATE OR REPLACE FUNCTION judge_job_holds(r judging_job) RETURNS boolean
 LANGUAGE plpgsql IMMUTABLE SET search_path FROM CURRENT AS $$
 DECLARE

@@ -1,7 +1,7 @@
--- Refuse any change of a job that brings no new ledger record, whoever makes it: the admin site, a migration or psql.
+-- Refuse any change of a job that comes without a new ledger record, even from a migration or psql.
 --
--- The function's search path is fixed when it is installed, so a session's own temporary tables and operators cannot
--- deceive it. A deleted job needs its `reclaimed` record.
+-- A job can be deleted only after its `reclaimed` record. The search path is fixed when the
+-- function is installed, so a session's own temporary tables and operators cannot deceive it.
 CREATE OR REPLACE FUNCTION judge_job_needs_record() RETURNS trigger
 LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 BEGIN

@@ -1,4 +1,4 @@
--- Refuse every change of the ledger and of thread seals but an insert, and that a contest's thread loses the memory of its end.
+-- Refuse to change or delete ledger records, and the rows that mark where a thread's records end.
 CREATE OR REPLACE FUNCTION judge_ledger_is_append_only() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
     RAISE EXCEPTION 'the ledger is append-only: % is refused', TG_OP USING ERRCODE = 'AZ002';

@@ -1,4 +1,5 @@
--- The rules that every row of the thread table must keep, as job_holds.sql for jobs.
+-- Check the rules that every row of the thread table must keep. job_holds.sql explains why this is
+-- one function.
 CREATE OR REPLACE FUNCTION judge_thread_holds(r judging_thread) RETURNS boolean
 LANGUAGE plpgsql IMMUTABLE SET search_path FROM CURRENT AS $$
 DECLARE

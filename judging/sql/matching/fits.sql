@@ -1,12 +1,12 @@
--- Whether a runner has what a job needs (needs.sql), apart from memory (least_room.sql).
+-- Say whether a runner has the language and features that a job needs (needs.sql).
 --
 -- Answers:
---   language  the runner declared its languages and lacks this one. A name that neither the server nor any runner knows is no
---             obstacle: a runner then tells the author that there is no such language
+--   language  the runner lacks the job's language. A language that neither the server nor any runner knows
+--             does not block the job, so that a runner can tell the author about it
 --   no tests  the version's tests are still to be generated, so no runner of any maker can judge it
 --   no limit  it is our runner, which would refuse the job: neither the package nor the lane's configuration has a time limit
---   old       it is our runner, and lacks a feature that the version's facts name.
---             A job that generates by a recipe, or for a part of a program, or has time factors, is too new for runners of other makers too
+--   old       the runner lacks a feature that the problem needs. Runners of other makers are checked
+--             only for time factors, and for the newer ways to generate tests
 --   yes       it can judge the job
 -- Runners of other makers have NULL for features, unless they apply time factors.
 CREATE OR REPLACE FUNCTION judge_fits(p_needs text, p_config text, p_product text, p_features text[],
@@ -32,7 +32,9 @@ BEGIN
             SELECT FROM runners_runner u WHERE u.id = ANY (ARRAY(SELECT id FROM judge_kinds())) AND named = ANY (u.languages));
     END IF;
     IF lacks_language THEN
-        -- Our runner declares its compilers. An image brings its own, and without a list a file's ending named the language.
+        -- Our runner's list of compilers does not matter for an image, which brings its own. Nor
+        -- does it for a judge without a list of languages, where the language was only guessed from
+        -- a file's ending.
         IF NOT is_ours OR NOT EXISTS (
             SELECT 1 FROM judging_problemversion v JOIN judging_problem p ON p.id = v.problem_id
             WHERE v.id = left(p_needs, 36)::uuid AND p.problem_type NOT IN ('standard-io@1', 'icpc@1', 'output-only@1')

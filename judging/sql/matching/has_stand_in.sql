@@ -1,5 +1,7 @@
--- Whether another runner of the lane's own pools can take this work. One that is held back from it cannot, so runners never
--- wait for each other. A fallback does not count, because it takes only some jobs (left_to_fallback.sql).
+-- Return true if another runner of the lane's own pools can take jobs with these needs.
+--
+-- A runner that is held back from them does not count, so that two runners never wait for each
+-- other. A fallback does not count either, because it takes only some jobs (left_to_fallback.sql).
 CREATE OR REPLACE FUNCTION judge_has_stand_in(p_runner uuid, p_lane uuid, p_needs text, p_seen interval) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 DECLARE

@@ -1,7 +1,9 @@
--- Return the versions of problems that this runner leaves to others for five minutes, after it failed for three teams in a row.
+-- Return the problem versions that this runner leaves to others, because it has just failed for
+-- three teams in a row.
 --
--- A row is counted among all its leases, and among those of each version. A verdict ends it.
--- Leases that were all held at once, as during an outage, are no row.
+-- This lasts for five minutes. A streak of failures is counted over all of the runner's leases, and
+-- also for each version alone. A verdict ends the streak. Leases that were all held at the same
+-- time, as during an outage, are not a streak.
 CREATE OR REPLACE FUNCTION judge_held_back(p_runner uuid) RETURNS text[] LANGUAGE plpgsql STABLE AS $$
 DECLARE
     moment timestamptz := judge_now();

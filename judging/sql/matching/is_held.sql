@@ -1,7 +1,8 @@
--- Whether a lane's hold, or a missing file, keeps the jobs with these needs (needs.sql) from every runner.
--- A hold never keeps the jury's own programs.
+-- Return true if no runner may take jobs with these needs, because their lane is held or a file is
+-- missing.
 --
--- One expression, as in matches.sql.
+-- A lane's hold does not apply to the jury's own programs. This is a single expression, so that
+-- PostgreSQL inlines it.
 CREATE OR REPLACE FUNCTION judge_is_held(p_hold text, p_needs text) RETURNS boolean LANGUAGE sql IMMUTABLE AS $$
 SELECT p_hold <> '' AND NOT judge_is_of_jury(p_needs) OR substr(p_needs, 37) = '*MISSING'
 $$;

@@ -1,6 +1,7 @@
--- Whether jobs with these needs (needs.sql) run only the jury's own programs: its solutions, or a package's generators.
+-- Return true if jobs with these needs run only the jury's own programs, such as solutions and
+-- generators.
 --
--- One expression, as in matches.sql.
+-- This is a single expression, so that PostgreSQL inlines it.
 CREATE OR REPLACE FUNCTION judge_is_of_jury(p_needs text) RETURNS boolean LANGUAGE sql IMMUTABLE AS $$
 SELECT substr(p_needs, 37, 1) <> ' '
 $$;

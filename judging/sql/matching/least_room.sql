@@ -1,7 +1,8 @@
--- The MiB that a runner must have for jobs with these needs (needs.sql): what they ask for, if an approved runner has that much.
+-- Return the MiB of memory that a runner must have to take jobs with these needs.
 --
--- Otherwise it is 0. So when the last larger runner is revoked or retagged, a small one gets the job again, and its report ends it.
--- A runner that declares no room may have enough, but a job waits for it only while it is at work.
+-- That is what the jobs ask for, if an approved runner has that much, and 0 otherwise. So when the
+-- last large runner is revoked or retagged, a small one gets the job again, and its report ends the
+-- job. A runner that declares no memory counts as large enough, but only while it is connected.
 CREATE OR REPLACE FUNCTION judge_least_room(p_lane uuid, p_needs text) RETURNS integer LANGUAGE plpgsql STABLE AS $$
 DECLARE
     wanted integer := judge_wanted_room(p_needs);

@@ -1,15 +1,15 @@
--- Whether a runner matches a lane. `matches` in runners/matching.py is the same rule in Python.
+-- Return true if a runner matches a lane. `matches` in runners/matching.py is the same rule in
+-- Python.
 --
--- The protocol offers a job only if four questions are answered with yes:
---   1. Has the runner declared the problem's type?
---   2. Is its external flag that of the problem?
---   3. Does it serve one of the work's pools? (shares_pool.sql; p_any_pool leaves this out)
---   4. Is no other attempt at the submission being judged? That is the thread's `claimable`, which write.sql keeps.
+-- The protocol offers a job to a runner only if:
+-- 1. the runner has declared the problem's type,
+-- 2. its external flag is that of the problem,
+-- 3. it serves one of the lane's pools (p_any_pool skips this), and
+-- 4. no other job of the thread is running. The thread's column `claimable` covers this.
 --
--- Assize adds what one job needs: fits.sql, withdrawn.sql, least_room.sql and needs_sandbox.sql.
--- To ask for all of it, call runners_for.sql.
+-- may_take.sql adds Assize's own conditions on a single job.
 --
--- One expression, so that PostgreSQL puts it into the query that calls it.
+-- This is a single expression, so that PostgreSQL inlines it.
 CREATE OR REPLACE FUNCTION judge_matches(p_type text, p_external boolean, p_pools varchar[],
     p_runner_types text[], p_runner_external boolean, p_runner_tags varchar[], p_any_pool boolean DEFAULT false)
 RETURNS boolean LANGUAGE sql IMMUTABLE AS $$

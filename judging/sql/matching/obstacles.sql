@@ -1,8 +1,12 @@
--- Why no runner can claim the jobs of a lane that have these needs (needs.sql). The answer is empty if one can.
+-- Return the reasons why no runner can claim a lane's jobs with these needs. The list is empty if
+-- one can.
 --
--- Every page, place in line and metric asks this. The words are those of `Obstacle` in judging/capacity/why_waiting.py. What must
--- be mended first is in front, and at most one is about runners. p_silent and p_connected are those of answers.sql.
--- A query about much work finds the kinds without an answering runner once, and passes them as p_away. That only saves time.
+-- Every page, place in line and metric asks this. The values are those of `Obstacle` in
+-- judging/capacity/why_waiting.py. The reason that must be fixed first comes first, and at most one
+-- reason is about runners.
+--
+-- answers.sql explains p_silent and p_connected. To save time, a caller that asks about many lanes
+-- can pass the kinds of runner that do not answer as p_away.
 CREATE OR REPLACE FUNCTION judge_obstacles(p_lane uuid, p_needs text, p_silent interval, p_connected interval, p_away uuid[] DEFAULT '{}')
 RETURNS text[] LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -21,17 +25,19 @@ BEGIN
                 CASE WHEN l.paused_at IS NOT NULL THEN 'paused' END,
                 CASE WHEN l.hold = 'doubt' AND judge_is_held(l.hold, p_needs) THEN 'doubt' END,
                 CASE WHEN l.external AND i.external_judging IS NOT TRUE THEN 'external off' END,
-                -- A runner that declares only these fits every job that any runner can take.
+                -- Ask for an imaginary runner that can do everything. What stops it stops every
+                -- runner.
                 nullif(judge_fits(p_needs, l.config, '', '{recipes,time-factors}', NULL, NULL), 'yes')], NULL) AS causes,
             EXISTS (SELECT 1 FROM judge_kinds_for(p_lane, p_needs) u
                 WHERE NOT u.paused AND u.fits = 'yes'
-                    -- A fleet at zero will start a member. One that has members is as good as they are.
+                    -- An empty fleet will start a member. A fleet that has members is judged by
+                    -- those.
                     AND CASE WHEN u.can_start THEN judge_members(u.id, p_silent, p_connected, 1) = 0
                         ELSE u.kind <> ALL (p_away) AND judge_kind_answers(u.kind, room, p_silent, p_connected) END) AS is_served INTO lane
         FROM judging_lane l LEFT JOIN judging_installation i ON i.id = 1 WHERE l.id = p_lane;
     causes := coalesce(lane.causes, '{}');
     IF lane.is_served IS NOT FALSE THEN
-        -- A trial ends by itself, so any other cause is the one to name.
+        -- A hold for a trial ends by itself, so name it only if there is no other reason.
         RETURN CASE WHEN causes = '{}' AND lane.is_held THEN '{trial}' ELSE causes END;
     END IF;
 
@@ -50,7 +56,7 @@ BEGIN
     IF 'no tests' = ANY (causes) THEN
         RETURN causes;
     END IF;
-    -- The remedy is nearest with the runners that ask for work.
+    -- Prefer a reason about the working runners, because those are the easiest to fix.
     asking := coalesce(fleet.of_working, fleet.of_all);
     RETURN causes || CASE
         WHEN 'unwell' = ANY (fleet.of_working) THEN 'unwell'

@@ -1,4 +1,5 @@
--- Why no runner can claim a waiting job: its own obstacles (obstacles.sql), or else those of the job that its thread runs next.
+-- Return the reasons why no runner can claim a waiting job (obstacles.sql). If it has none, return
+-- those of the job ahead of it in its thread.
 CREATE OR REPLACE FUNCTION judge_obstacles_of(p_job uuid, p_silent interval, p_connected interval)
 RETURNS text[] LANGUAGE plpgsql STABLE AS $$
 DECLARE

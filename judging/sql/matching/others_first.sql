@@ -1,10 +1,11 @@
--- Return the waiting jobs that this runner has failed at and that other runners should get before it tries again.
+-- Return the waiting jobs that this runner has failed at, and that another runner should try first.
 --
--- Another runner counts if it could take the job (takers.sql) and has failed at it less often. It has ten minutes to take the
--- job, which keeps its place in the queue. After that this runner may try again: a job never waits for runners that only seem to work.
+-- Another runner counts if it could take the job (takers.sql) and has failed at it less often.
+-- After ten minutes this runner may try again, so a job never waits for ever for runners that only
+-- seem to work.
 --
--- A failure with a time in the future counts, unlike in is_recent.sql. After the clock was set back, even a new failure at an
--- older job has such a time, because the ledger's times cannot go back.
+-- Unlike in is_recent.sql, a failure in the future counts. After the clock was set back, even a new
+-- failure can have such a time, because the ledger's times never go back.
 CREATE OR REPLACE FUNCTION judge_others_first(p_runner uuid, p_silent interval, p_connected interval) RETURNS uuid[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -20,7 +21,8 @@ BEGIN
             WHERE u.id <> p_runner
                 AND mine.times > (SELECT count(*) FROM judging_delivery o WHERE o.job_id = j.id AND o.runner_id = u.id
                     AND o.failure <> '' AND o.ended_at > moment - interval '10 minutes')
-                -- A runner of the pool that is held back leaves the job to the fallback. Both must not wait for each other.
+                -- A held-back runner of the pool leaves the job to the fallback, so the fallback
+                -- must not wait for it.
                 AND NOT (mine.is_fallback AND j.version_id::text = ANY (judge_held_back(u.id)))));
 END
 $$;

@@ -1,11 +1,14 @@
--- The runners that match a lane (matches.sql), approved or not yet, and whether each has these needs (fits.sql).
--- Those with too little memory (least_room.sql) are left out. With p_any_pool, those that a retag would make match count too.
+-- List the approved and pending runners that match a lane, and say whether each can take jobs with
+-- these needs.
 --
--- `fits` is 'no sandbox' for a runner that lacks one and would need it (needs_sandbox.sql).
--- It is 'unwell' for a runner that will fit again when it is upgraded, or when its machine or its compiler is repaired.
--- `can_start` is true for a fleet that is trusted to start a member when there is work. `Runner.can_start` repeats it.
+-- This asks of all runners what may_take.sql asks of one. Runners with too little memory are left
+-- out. With p_any_pool, runners of other pools are listed too.
 --
--- One SELECT, so that PostgreSQL can put it into the query that calls it, and stop at the first runner that will do.
+-- `fits` is an answer of fits.sql, or 'no sandbox', or 'unwell' for a runner that needs only an
+-- upgrade or a repair. `can_start` is true for a fleet that is expected to start a member when
+-- there is work. `Runner.can_start` is the same rule.
+--
+-- This is a single SELECT, so that PostgreSQL inlines it and can stop at the first suitable runner.
 CREATE OR REPLACE FUNCTION judge_runners_for(p_lane uuid, p_needs text, p_any_pool boolean DEFAULT false)
 RETURNS TABLE (id uuid, approved boolean, paused boolean, product text, seen_at timestamptz, fits text, can_start boolean)
 LANGUAGE sql STABLE AS $$

@@ -1,9 +1,11 @@
--- The runners that could take this job: the one answer for every rule that leaves a job to another runner.
+-- List the runners that could take this job now. Every rule that leaves a job to another runner
+-- asks this.
 --
--- A runner of the job's own pools counts if it fits, is not paused, and was seen within p_connected.
--- A runner of a fallback (spares_for.sql) counts while it has tries left, also in the job's first minute.
+-- A runner of the job's own pools counts if it fits, is not paused, and was seen within
+-- p_connected. A fallback's runner (spares_for.sql) counts while it has tries left, even in the
+-- job's first minute.
 --
--- One SELECT, so that a caller's EXISTS stops at the first runner that will do.
+-- This is a single SELECT, so that a caller's EXISTS stops at the first runner.
 CREATE OR REPLACE FUNCTION judge_takers(p_job uuid, p_silent interval, p_connected interval)
 RETURNS TABLE (id uuid, is_fallback boolean) LANGUAGE sql STABLE AS $$
 SELECT u.id, false

@@ -1,6 +1,7 @@
--- The different needs (needs.sql) of a lane's claimable threads, each with the class and number of the first thread that has them.
+-- List the distinct needs of a lane's claimable threads, each with the priority and place of its
+-- first thread.
 --
--- One step in the index for each version and language, however many jobs wait.
+-- This takes one step in the index for each value, however many jobs wait.
 CREATE OR REPLACE FUNCTION judge_waiting_needs(p_lane uuid) RETURNS TABLE (needs text, priority smallint, place bigint)
 LANGUAGE plpgsql STABLE ROWS 2 AS $$
 BEGIN

@@ -1,13 +1,15 @@
--- Answer the attempt that counts for a submission: what its author, the operators' pages, rejudgings and publications show of it.
+-- Return the attempt that counts for a submission. Pages, rejudgings and publications all show this
+-- one.
 --
--- The newest attempt with a verdict counts, until a later one has a verdict too: a rejudge that waits, failed, was cancelled or
--- whose result was voided changes nothing. Without any verdict it is the newest attempt that was neither cancelled nor replaced,
--- else the newest. An attempt whose result a rejudging keeps on hold is passed over.
+-- The newest attempt with a verdict counts. So a rejudge changes nothing while it waits, or if it
+-- fails, is cancelled or is voided. An attempt whose result a rejudging keeps on hold is skipped.
 --
--- `prune` removes the rows of old jobs. Where some are missing, the ledger says how they ended. `verdict` and the scores are null
--- for an attempt without a verdict that counts.
+-- If no attempt has a verdict, the answer is the newest one that was neither cancelled nor
+-- replaced, or else simply the newest. Its `verdict` and scores are then NULL.
 --
--- One SELECT, so that PostgreSQL can put it into the query that calls it.
+-- If `prune` has removed a job's row, the ledger says how that job ended.
+--
+-- This is a single SELECT, so that PostgreSQL inlines it.
 CREATE OR REPLACE FUNCTION judge_counting(p_submission uuid)
 RETURNS TABLE (job uuid, number integer, state text, voided boolean, verdict text, score double precision, max_score double precision)
 LANGUAGE sql STABLE AS $$

@@ -1,4 +1,4 @@
--- Keeps the needs of a claimable thread's next job in the thread's row (needs.sql).
+-- Copy the needs (needs.sql) of a claimable thread's next job into the thread's row.
 CREATE OR REPLACE FUNCTION judge_keep_needs() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
     NEW.head_needs := judge_needs(NEW.head);

@@ -1,11 +1,12 @@
--- Lock one thread, read the clock, then read the thread's open jobs and the job asked for.
+-- Lock a thread, then read the clock, the thread's open jobs and the job p_job.
 --
--- The order matters. Each statement of a volatile function sees what was committed before that statement began, so
--- nothing that is read here is older than the lock. With p_skip, a thread that another transaction has locked is left out
--- instead of waited for: the sweep never waits.
+-- The order matters. Each statement of a volatile function sees what was committed before it began,
+-- so nothing that is read here is older than the lock. If p_thread is NULL, the thread is that of
+-- p_job. With p_skip, a thread that is locked already returns no row.
 --
--- A thread without open jobs returns one row whose job columns are NULL. The columns are plain, not two composite values,
--- because PostgreSQL unpacks a composite value again for each field that is read.
+-- The result has a row for each job. Without any job, it has one row whose job columns are NULL.
+-- The columns are listed one by one, because PostgreSQL would unpack a composite value again for
+-- each field.
 --
 -- pick.sql explains the planner's settings.
 CREATE OR REPLACE FUNCTION judge_lock(p_thread uuid, p_job uuid, p_skip boolean)
@@ -36,6 +37,7 @@ BEGIN
     IF held.id IS NULL THEN
         RETURN;
     END IF;
+    -- The times of a thread's records never go back, even if the clock does.
     moment := greatest(judge_now(), held.last_at);
     RETURN QUERY
         SELECT moment, held.id, held.organization, held.lane_id, held.n, held.tail, held.last_at, held.head, held.claimable,

@@ -1,15 +1,17 @@
--- Give a new job its number in the queue: the job with the lowest number is judged first.
+-- Return a new job's number in the queue. Within a priority, the lowest number is judged first.
 --
--- This is the next number of a sequence, which no clock can turn back, unless an earlier submission of the same author still
--- waits for its first verdict. Then it is `p_apart` more than the latest of these, as if so many other contestants had sent
--- something in between: when one team sends two hundred at once, the others wait for one or two of them. Such numbers are
--- not drawn from the sequence, because the others' numbers would grow with them.
+-- Usually this is the next number of a sequence, so no clock can change the order. Two rules make
+-- teams take turns. p_apart is the number of teams, and 0 turns both rules off.
 --
--- No team passes a job twice. If the author's last submission went before older ones that still wait, this one goes behind the
--- next round of those: the first `p_apart` numbers, in which each team has at most one job.
+-- 1. If an earlier submission of the same author is still waiting, the new job goes p_apart places
+-- behind it, as if every other team had submitted in between. So if one team sends 200 submissions,
+-- the others wait for only one or two of them. Such numbers do not advance the sequence.
 --
--- With p_apart 0 every job is served as it comes. `p_behind` is the highest number among the open jobs of the thread, whose
--- jobs are always judged in the order in which they were opened.
+-- 2. No team overtakes the same job twice. If the author's last submission overtook jobs that are
+-- still waiting, the new job goes behind the next round of those. A round is p_apart places, in
+-- which each team has at most one job.
+--
+-- p_behind is the highest number among the thread's open jobs. The new job always goes behind it.
 CREATE OR REPLACE FUNCTION judge_place(p_behind bigint, p_author uuid, p_apart integer) RETURNS bigint
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -20,8 +22,8 @@ DECLARE
     round_end bigint;
 BEGIN
     IF p_apart > 0 THEN
-        -- One submission of an author at a time, until it is committed: two at once would get the same number. The next
-        -- statement sees what was committed while this one waited.
+        -- Lock the author until the commit, or two simultaneous submissions would get the same
+        -- number.
         PERFORM pg_advisory_xact_lock(hashtextextended(p_author::text, 0));
         SELECT max(j.place) INTO latest FROM judging_submission s
             JOIN judging_job j ON j.submission_id = s.id AND j.attempt = 1
@@ -41,7 +43,7 @@ BEGIN
             JOIN judging_job j ON j.submission_id = s.id AND j.attempt = 1 JOIN judging_lane l ON l.id = j.lane_id
             ORDER BY s.number DESC LIMIT 1;
         round_from := greatest(previous.place, place - p_apart);
-        -- The limit bounds the cost behind many floods.
+        -- The limit keeps this cheap when many teams have flooded the queue.
         WITH passed AS (
             SELECT t.head_place FROM (
                 SELECT o.head, o.head_place FROM judging_thread o

@@ -1,11 +1,16 @@
--- Write everything that one verb changes in one thread: ledger records, jobs, deliveries and the thread's next job.
+-- Store what one operation has changed in one locked thread. judging/ledger/append.py builds the
+-- arguments.
 --
--- The records come first: the trigger on the job table looks for them. Jobs that end are written before jobs that are
--- opened, so that the partial unique indexes never meet both. Each update names the state and the lease it leaves; if no
--- row matches, the thread was changed without its lock, and nothing is written.
+-- p_records are the new ledger records. p_opened and p_moved are new and changed jobs, and p_handed
+-- and p_ended are new and ended leases. p_was is the thread's number of records when it was locked.
+-- The other arguments are the thread's new columns.
 --
--- `fresh` is true when this made work claimable; the other columns then say which runners to notify, and which have failed at
--- this work and need not hear of it first.
+-- The records come first, because the trigger on the job table looks for them. Changed jobs come
+-- before new ones, so that the partial unique indexes never see both as open. Each UPDATE checks
+-- that its row is still as it was read, and raises an error otherwise.
+--
+-- `fresh` is true if a job has become claimable. The other columns then say which runners to wake,
+-- and which runners have failed at that job.
 --
 -- pick.sql explains the planner's settings.
 CREATE OR REPLACE FUNCTION judge_write(
@@ -40,9 +45,11 @@ BEGIN
     IF p_opened <> '[]'::jsonb THEN
         INSERT INTO judging_job SELECT * FROM jsonb_populate_recordset(NULL::judging_job, p_opened);
     END IF;
-    -- One by one and by key: PostgreSQL expects a hundred elements in any JSON array and would read the whole table.
+    -- Update the leases one by one. For a join, PostgreSQL would expect a hundred elements in the
+    -- array, and scan the whole table.
     FOR item IN SELECT * FROM jsonb_array_elements(p_ended) LOOP
-        -- Any team can cause a lack of room, so that is no failure of the runner or the problem.
+        -- Any team can exhaust a runner's memory, so that is no failure of the runner or the
+        -- problem.
         UPDATE judging_delivery d SET ended_at = p_at, ending = item->>'ending',
                 failure = CASE WHEN d.needs_mib IS NULL THEN item->>'failure' ELSE '' END
             WHERE d.token = (item->>'token')::uuid;

@@ -1,10 +1,13 @@
--- Write a ledger record of a row that results are computed from and that belongs to no job: a contest's times, a team, a letter.
+-- Write a ledger record for a row that results depend on but that is not a job, such as a contest's
+-- times or a team.
 --
--- Triggers call this, so every change is on record, whoever makes it: a page, an import, a migration or psql. They are deferred
--- to the end of the transaction: the lock on the thread is then the last one taken, and nobody waits for another crosswise.
+-- Triggers call this, so every change is recorded, even one from a migration or psql. They are
+-- deferred to the end of the transaction. The thread is then the last lock that is taken, which
+-- rules out deadlocks.
 --
--- p_was and p_now are the row before and after, NULL when there is none. The record holds the columns that differ, each as text.
--- The actor is the one that `signed` in judging/transactions.py names, else `system`. p_version is 2 if it has salted digests.
+-- p_was and p_now are the row before and after, or NULL. The record holds the columns that differ,
+-- each as text. Its actor is the one that `signed` in config/shared/signing.py has named, or else
+-- `system`. p_version is 2 if the record has salted digests.
 CREATE OR REPLACE FUNCTION judge_record_change(
     p_thread uuid, p_table text, p_row uuid, p_was jsonb, p_now jsonb, p_version integer DEFAULT 1) RETURNS void
 LANGUAGE plpgsql SET search_path FROM CURRENT AS $$

@@ -1,4 +1,4 @@
--- Record what runners are told of a problem in a contest besides its package, such as another time limit: in the thread of the lane.
+-- Record a change of a lane's configuration, such as another time limit, in the lane's own thread.
 CREATE OR REPLACE FUNCTION judge_record_configuration() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 DECLARE
     -- The first migrations run this too, before the salt exists.

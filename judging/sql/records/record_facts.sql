@@ -1,6 +1,8 @@
--- Record the facts that points are computed from, in the thread of their problem. They never change, but go with their version.
+-- Record the facts that points are computed from, in the thread of their problem. They never
+-- change, but are deleted with their version.
 --
--- The trigger runs at the end of the transaction, when a deleted version is gone: its problem and number then come from the ledger.
+-- The trigger runs at the end of the transaction, when a deleted version is already gone. Its
+-- problem and number are then read from the ledger.
 CREATE OR REPLACE FUNCTION judge_record_facts() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 BEGIN
     IF TG_OP = 'INSERT' THEN

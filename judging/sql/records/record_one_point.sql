@@ -1,4 +1,4 @@
--- Of a supplement, points depend only on `is_one_point`. So only the few that have it are recorded.
+-- Record the supplements that have `is_one_point`. No other column of a supplement affects points.
 CREATE OR REPLACE FUNCTION judge_record_one_point() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 BEGIN
     IF TG_OP = 'INSERT' AND NEW.is_one_point THEN

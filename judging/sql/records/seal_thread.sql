@@ -1,5 +1,5 @@
--- Keep where a thread's ledger ended when the thread's row is deleted. Without this seal its last records could be
--- removed unseen.
+-- When a thread's row is deleted, store where its records ended. Otherwise its last records could
+-- be removed unnoticed.
 CREATE OR REPLACE FUNCTION judge_seal_thread() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 BEGIN
     IF OLD.n > 0 THEN

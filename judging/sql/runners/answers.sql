@@ -1,4 +1,5 @@
--- Whether a runner still answers. `is_silent` in runners/silence.py repeats its times, and a test compares them.
+-- Return true if a runner still answers. `is_silent` in runners/silence.py has the same times, and
+-- a test compares them.
 --
 -- p_silent and p_connected are the limits `silent_after` and `connected_within`.
 CREATE OR REPLACE FUNCTION judge_answers(p_runner uuid, p_product text, p_seen timestamptz, p_silent interval, p_connected interval)

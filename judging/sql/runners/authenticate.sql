@@ -1,5 +1,7 @@
--- Return the runner that a bearer token belongs to, and how far the installation is open. Every call of a runner asks
--- this first. There is always exactly one row: its runner is NULL for an unknown or expired token.
+-- Return the runner that a bearer token belongs to, and the level of maintenance. Every call of a
+-- runner begins with this.
+--
+-- There is always exactly one row. Its runner is NULL for an unknown or expired token.
 CREATE OR REPLACE FUNCTION judge_authenticate(p_digest bytea)
 RETURNS TABLE (level varchar, reason varchar, runner uuid, state varchar, problem_types text[], external boolean, tags varchar[],
     remaining interval, unseen interval, product varchar, languages text[], features text[], withdrawn text[], room_mib integer,

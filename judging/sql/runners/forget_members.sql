@@ -1,7 +1,9 @@
--- Remove those of these members of a fleet that hold no job, and return their number. Their results keep their ids.
+-- Delete those of these members of a fleet that hold no job, and return their number. Their results
+-- keep their ids.
 --
--- The fleet takes over their count of jobs, and the files that they sent about themselves. As with any runner, a file replaces
--- the earlier one of its name. A job whose outcome is stored no longer needs its runner.
+-- The fleet takes over their count of jobs, and the files that they sent about themselves. A file
+-- replaces an earlier one of the same name. A job whose output has arrived no longer needs its
+-- runner.
 CREATE OR REPLACE FUNCTION judge_forget_members(p_fleet uuid, p_members uuid[]) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE

@@ -1,9 +1,11 @@
--- Whether a runner gets no job at all: it reports a fault of its machine, or it is our runner and too old.
+-- Return true if a runner gets no job at all, because it reports a fault of its machine or is too
+-- old a release of ours.
 --
--- `Runner.why_unwell` is the same rule in Python. The release is `OLDEST` in runners/releases.py, and a test compares the two.
--- A fleet only remembers its last members' version, and its next member may be newer.
+-- `Runner.why_unwell` is the same rule in Python. The oldest release is `OLDEST` in
+-- runners/releases.py, and a test compares the two. A fleet is never too old, because its next
+-- member may be newer than its last ones.
 --
--- One expression, as in matches.sql.
+-- This is a single expression, so that PostgreSQL inlines it.
 CREATE OR REPLACE FUNCTION judge_is_unwell(p_fault text, p_product text, p_version text, p_max_members integer)
 RETURNS boolean LANGUAGE sql IMMUTABLE AS $$
 SELECT CASE

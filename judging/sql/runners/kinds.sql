@@ -1,6 +1,7 @@
--- One runner of each kind (set_kind.sql) in a state: the one with the most memory.
+-- Return one runner of each kind (set_kind.sql) in a given state, namely the one with the most
+-- memory.
 --
--- It steps through the index from kind to kind. DISTINCT would read every runner.
+-- This steps through the index from kind to kind. DISTINCT would read every runner.
 CREATE OR REPLACE FUNCTION judge_kinds(p_state text DEFAULT 'approved') RETURNS TABLE (id uuid, kind uuid, fleet_id uuid)
 LANGUAGE sql STABLE AS $$
 WITH RECURSIVE kinds AS (

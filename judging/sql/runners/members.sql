@@ -1,6 +1,7 @@
--- How many members of a fleet answer (answers.sql), counted up to p_most. NULL counts all.
+-- Count the members of a fleet that answer (answers.sql), up to p_most. NULL counts all.
 --
--- One that is unwell or paused alone does not count: the fleet must start another in its place.
+-- A member that is unwell, or was paused by itself, does not count. The fleet must start another in
+-- its place.
 CREATE OR REPLACE FUNCTION judge_members(p_fleet uuid, p_silent interval, p_connected interval, p_most integer DEFAULT NULL)
 RETURNS integer LANGUAGE plpgsql STABLE AS $$
 BEGIN

@@ -1,7 +1,8 @@
--- Give runners the same `kind` if one can answer for the others: about what fits, the offered languages and the compilers.
+-- Give runners the same `kind` if they can take the same jobs and have the same compilers. Pages
+-- then check one runner of each kind.
 --
--- Name, speed, memory and contact are left out. To add a column, name it twice below.
--- A `migrate` that installs the functions again sets all kinds anew.
+-- A runner's name, speed, memory and last contact do not affect its kind. To add a column, name it
+-- in both places below. Installing the functions again computes all kinds anew.
 CREATE OR REPLACE FUNCTION judge_set_kind() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 DECLARE
     is_unsafe boolean := (judge_json_member(NEW.machine, 'isolated') = 'false') IS TRUE;

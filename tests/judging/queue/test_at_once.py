@@ -115,7 +115,7 @@ def test_a_sweep_waits_for_no_rerouting_of_resting_lanes_and_the_next_one_wakes_
         Lane.objects.filter(id=lane).update(paused_reason="")  # which lays it behind the other in its table
     clock.forward(seconds=601)
     alone: list[object] = []
-    monkeypatch.setattr(reap, "_retry_alone", lambda *them: alone.append(them))
+    monkeypatch.setattr(reap, "require_database", lambda: alone.append("a batch failed"))
 
     with ThreadPoolExecutor(2) as pool:
         with transaction.atomic():
@@ -163,7 +163,7 @@ def test_a_sweep_whose_database_goes_away_stops_at_once_and_the_next_one_goes_on
         hall.submit()
         claimed(box_1)
     clock.forward(seconds=601)
-    lapsed, tried = reap._find_lapsed(), []
+    lapsed, tried = reap.find_expired(), []
 
     def gone(*_: object) -> None:
         tried.append(1)
@@ -171,7 +171,7 @@ def test_a_sweep_whose_database_goes_away_stops_at_once_and_the_next_one_goes_on
         raise OperationalError("the server closed the connection unexpectedly")
 
     with monkeypatch.context() as patched:
-        patched.setattr(reap, "_find_lapsed", lambda: lapsed)
+        patched.setattr(reap, "find_expired", lambda: lapsed)
         patched.setattr("django.db.backends.base.base.BaseDatabaseWrapper.ensure_connection", gone)
         connection.close()
         with pytest.raises(StorageUnavailable):

@@ -165,14 +165,14 @@ def test_a_sweep_that_looked_before_a_renewal_leaves_the_lease(hall, box_1, cloc
     hall.submit()
     job = claimed(box_1)
     clock.forward(seconds=601)
-    looked = reap._find_lapsed
+    looked = reap.find_expired
 
     def look_then_be_overtaken():
         found = looked()
         renew(job)
         return found
 
-    monkeypatch.setattr(reap, "_find_lapsed", look_then_be_overtaken)
+    monkeypatch.setattr(reap, "find_expired", look_then_be_overtaken)
     swept = queue.sweep()
 
     assert (swept.lapsed, swept.bad) == (0, 0)

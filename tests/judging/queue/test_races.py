@@ -148,14 +148,14 @@ def test_a_report_that_commits_between_a_sweeps_look_and_its_lock_stands(hall, b
     receipt = hall.submit()
     job = claimed(box_1)
     clock.forward(seconds=601)
-    looked = reap._find_lapsed
+    looked = reap.find_expired
 
     def look_then_be_overtaken():
         found = looked()
         in_threads(lambda: report(job))
         return found
 
-    monkeypatch.setattr(reap, "_find_lapsed", look_then_be_overtaken)
+    monkeypatch.setattr(reap, "find_expired", look_then_be_overtaken)
     assert queue.sweep().lapsed == 0
     assert stored(receipt.job).state == "completed"
 
@@ -165,15 +165,15 @@ def test_a_sweep_overtaken_between_its_look_and_its_lock_handles_nothing_twice(h
     receipt, other = hall.submit(), hall.runner("another box")
     claimed(box_1)
     clock.forward(seconds=601)
-    looked = reap._find_lapsed
+    looked = reap.find_expired
 
     def look_then_be_overtaken():
         found = looked()
-        monkeypatch.setattr(reap, "_find_lapsed", looked)
+        monkeypatch.setattr(reap, "find_expired", looked)
         in_threads(queue.sweep if overtaken_by == "another sweep" else lambda: queue.claim(other))
         return found
 
-    monkeypatch.setattr(reap, "_find_lapsed", look_then_be_overtaken)
+    monkeypatch.setattr(reap, "find_expired", look_then_be_overtaken)
     assert queue.sweep().lapsed == 0
     assert LedgerRecord.objects.filter(type="expired").count() == 1
     assert stored(receipt.job).state == ("queued" if overtaken_by == "another sweep" else "running")
