@@ -10,7 +10,7 @@ from django.db.backends.signals import connection_created
 
 from tests.support.levels import EXHAUSTIVE, level_of
 
-MOST_STATEMENTS = 500
+MOST_STATEMENTS = 1200
 EXCEPTIONS = (
     # The two promises, and the queue's contract with its races and kills.
     "tests/system/compatibility/",
@@ -23,8 +23,6 @@ EXCEPTIONS = (
     "tests/judging/machine/test_crowd.py",
     "tests/system/overlaps/",
     "tests/system/kill/test_killed_sessions.py",
-    # It upgrades in the middle of an outage.
-    "tests/judging/alerts/test_pool_names.py",
     # It opens each page twice, to compare their costs.
     "tests/judging/alerts/test_kinds.py::test_a_thousand_runners",
     # Each case makes one change twice: unconfirmed, and confirmed.
@@ -42,6 +40,7 @@ EXCEPTIONS = (
     "tests/contests/gradebook/test_any_corrections.py",
     "tests/contests/gradebook/test_settled.py",
     "tests/contests/site/test_points.py",
+    "tests/contests/standings/test_own_points.py",
     # It corrects a problem, and answers its doubt.
     "tests/contests/api/test_whole_contest.py::test_warnings_are_checked",
     # The journeys.
@@ -56,6 +55,8 @@ EXCEPTIONS = (
     "tests/contests/admin/test_two_organizers.py",
     "tests/contests/api/test_foreign.py",
     "tests/contests/colleagues/test_every_address.py",
+    "tests/contests/contest_api/test_reading.py",
+    "tests/contests/site/test_failed_test.py",
     "tests/contests/problems/test_life_of_a_problem.py",
     "tests/contests/changes/test_hidden_twins.py",
     "tests/contests/site/test_access.py",

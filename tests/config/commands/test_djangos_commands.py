@@ -6,7 +6,6 @@ from config import dev_postgres
 from config.command_line import LEDGER_GUARDS
 from tests.support.standalone import standalone
 
-pytestmark = pytest.mark.exhaustive
 SUBMIT = "from tests import factories; factories.submission()"
 
 
@@ -33,6 +32,7 @@ def site():
 
 
 # One test, because each way through the migrations takes long.
+@pytest.mark.exhaustive
 @pytest.mark.timeout(1500)
 def test_an_empty_site_migrates_to_zero_and_back_and_a_used_one_keeps_its_ledger(site, tmp_path):
     for app in ("contests", "runners"):

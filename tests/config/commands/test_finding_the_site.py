@@ -14,8 +14,6 @@ from config import dev_postgres, launch
 from tests.support import needs
 from tests.support.standalone import standalone
 
-pytestmark = pytest.mark.exhaustive
-
 
 def assize(site, *arguments, feed="", before=(), **variables):
     """Run a command as cron would: in another folder, and without the variable that names the site."""
@@ -45,6 +43,7 @@ def made_beside(place):
     return list(place.data.parent.iterdir())
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("line", ["reap", "shell", "createsuperuser", "serve", "migrate --plan", "migrate --check"])
 def test_a_mistyped_variable_makes_no_site(nowhere, line):
     done = nowhere.run(*line.split())
@@ -55,7 +54,6 @@ def test_a_mistyped_variable_makes_no_site(nowhere, line):
     assert made_beside(nowhere) == []
 
 
-@pytest.mark.gate
 def test_the_usual_folder_is_not_made_either(monkeypatch, tmp_path):
     monkeypatch.setattr(os, "environ", {})
     monkeypatch.setattr(launch, "PROJECT", tmp_path)
@@ -65,6 +63,7 @@ def test_the_usual_folder_is_not_made_either(monkeypatch, tmp_path):
     assert list(tmp_path.iterdir()) == []
 
 
+@pytest.mark.exhaustive
 def test_a_folder_named_postgres_is_not_a_site(nowhere):
     (nowhere.data / "postgres").mkdir(parents=True)
 
@@ -72,6 +71,7 @@ def test_a_folder_named_postgres_is_not_a_site(nowhere):
     assert list(nowhere.data.rglob("*")) == [nowhere.data / "postgres"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("line", "code", "words"),
     [
@@ -102,6 +102,7 @@ def test_a_mistake_or_a_question_makes_no_folder(nowhere, line, code, words):
     assert made_beside(nowhere) == []
 
 
+@pytest.mark.exhaustive
 def test_a_mistyped_flag_does_not_reset_the_demo(nowhere):
     (nowhere.data / "files").mkdir(parents=True)
     (nowhere.data / "kind").write_text("demo\n")
@@ -110,7 +111,6 @@ def test_a_mistyped_flag_does_not_reset_the_demo(nowhere):
     assert (nowhere.data / "files").is_dir()
 
 
-@pytest.mark.gate
 def test_the_help_of_every_command_names_the_option():
     from config.command_line import CommandLine
 
@@ -118,6 +118,7 @@ def test_the_help_of_every_command_names_the_option():
         assert "--data DIR" in CommandLine(["assize"]).fetch_command(name).create_parser("assize", name).format_help(), name
 
 
+@pytest.mark.exhaustive
 def test_the_option_leads_our_commands_and_djangos_to_the_site(site):
     wrong = {"ASSIZE_DATA": str(site.data / "mistyped"), "DJANGO_SUPERUSER_PASSWORD": "chalk and blackboard"}
     count = "print(User.objects.filter(is_superuser=True).count())"
@@ -130,12 +131,14 @@ def test_the_option_leads_our_commands_and_djangos_to_the_site(site):
     assert not (site.data / "mistyped").exists()
 
 
+@pytest.mark.exhaustive
 def test_dbshell_needs_no_psql_on_the_path(site, tmp_path):
     done = assize(site, "dbshell", "--data", "data", "--", "-Atc", "SELECT count(*) FROM judging_job", PATH=str(tmp_path))
 
     assert done.stdout == "0\n", done.stderr
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("command", ["reap", "rejudge"])
 def test_a_database_without_tables_gets_a_sentence_and_no_sql(nowhere, command):
     dev_postgres.ensure(nowhere.data / "postgres", durable=False)
@@ -146,6 +149,7 @@ def test_a_database_without_tables_gets_a_sentence_and_no_sql(nowhere, command):
     assert "does not exist" in done.stderr
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("variables", [{}, {"DATABASE_URL": "rubbish"}], ids=["no site", "wrong settings"])
 def test_an_audit_that_cannot_begin_exits_with_2(nowhere, variables):
     nowhere.env |= variables
@@ -156,6 +160,7 @@ def test_an_audit_that_cannot_begin_exits_with_2(nowhere, variables):
     assert (for_programs.returncode, json.loads(for_programs.stdout)["result"]) == (2, "could not run")
 
 
+@pytest.mark.exhaustive
 def test_an_audit_whose_database_cannot_start_exits_with_2(nowhere):
     (nowhere.data / "postgres" / "pg16").mkdir(parents=True)
     nowhere.env["ASSIZE_PG_BIN"] = str(nowhere.data)
@@ -165,6 +170,7 @@ def test_an_audit_whose_database_cannot_start_exits_with_2(nowhere):
     assert (done.returncode, "ASSIZE_PG_BIN" in done.stderr) == (2, True)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("unbuffered", ["", "1"])
 def test_a_check_whose_output_cannot_be_written_exits_with_2(site, tmp_path, unbuffered):
     assert site.run("audit", "--export", tmp_path / "ledger").returncode == 0
@@ -179,6 +185,7 @@ def test_a_check_whose_output_cannot_be_written_exits_with_2(site, tmp_path, unb
     assert codes == [2, 2]
 
 
+@pytest.mark.exhaustive
 def test_start_names_a_full_disk_and_no_other_database(nowhere):
     needs.programs("unshare", "mount", install="util-linux")
     nowhere.data.mkdir()
@@ -192,6 +199,7 @@ def test_start_names_a_full_disk_and_no_other_database(nowhere):
     assert (done.returncode, done.stderr) == (1, f"The disk of {nowhere.data} is full. Make room there.\n")
 
 
+@pytest.mark.exhaustive
 def test_start_never_suggests_another_database(nowhere):
     nowhere.env["ASSIZE_PG_BIN"] = str(nowhere.data)
 

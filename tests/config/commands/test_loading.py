@@ -14,8 +14,6 @@ from runners.agent.problem_types import PACKAGE_TYPES
 from tests.support.fleets import Fleet
 from tests.support.own_site import NO_ENV_FILE
 
-pytestmark = pytest.mark.exhaustive
-
 REAP = """
 import sys
 from config.__main__ import main
@@ -75,6 +73,7 @@ def after_setup(code):
     return python(f"{AS_A_COMMAND}{code}", environment=environment)
 
 
+@pytest.mark.exhaustive
 def test_reap_in_production_prints_one_line_and_imports_no_pages(transactional_db, tmp_path):
     # Only with a fleet does the reaper ask which pools await work.
     Fleet.add("cloud")
@@ -95,31 +94,37 @@ def test_reap_in_production_prints_one_line_and_imports_no_pages(transactional_d
     assert heavy & set(modules.split()) == set()
 
 
+@pytest.mark.exhaustive
 def test_the_shell_has_the_admins_pages():
     code = "from django.contrib import admin; print(admin.site.is_registered(Runner))"
 
     assert python("from config.__main__ import main; main()", "shell", "-c", code).split()[-1] == "True"
 
 
+@pytest.mark.exhaustive
 def test_a_script_gets_the_pages_and_hooks_in_a_commands_order():
     environment = os.environ | {"DJANGO_SETTINGS_MODULE": "config.settings"}
 
     assert python(f"import django\ndjango.setup(){ORDER}", environment=environment) == after_setup(ORDER)
 
 
+@pytest.mark.exhaustive
 def test_the_admins_checks_see_its_pages():
     assert "admin.E101" in after_setup(CHECK)
 
 
+@pytest.mark.exhaustive
 def test_the_admin_has_the_same_pages_if_a_command_imports_ours_first():
     assert after_setup(f"import contests.admin{PAGES}") == after_setup(PAGES)
 
 
+@pytest.mark.exhaustive
 def test_periodic_work_and_audited_tables_are_complete_without_the_hooks():
     before, after = after_setup(COUNTS).splitlines()
 
     assert before == after
 
 
+@pytest.mark.exhaustive
 def test_the_types_of_packages_are_those_of_the_readers():
     assert tuple(KINDS) == PACKAGE_TYPES

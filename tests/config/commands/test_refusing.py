@@ -9,8 +9,6 @@ import pytest
 from config import launch
 from tests.support.front import empty_database
 
-pytestmark = pytest.mark.exhaustive
-
 PRODUCTION = {
     "ASSIZE_SECRET_KEY": "k" * 20 + "0123456789-abcdefghijklmnopqrstuvwxyz",
     "ASSIZE_HOSTS": "judge.example",
@@ -29,11 +27,13 @@ def told(command: str, address: str) -> str:
     return done.stderr
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("command", ["migrate", "prune"])
 def test_a_database_that_does_not_answer_is_told_in_a_sentence(command):
     assert "The database that DATABASE_URL names could not be asked" in told(command, "postgresql://assize@127.0.0.1:1/assize")
 
 
+@pytest.mark.exhaustive
 def test_a_database_without_tables_is_told_what_to_do():
     with empty_database() as address:
         assert launch.NO_TABLES in told("prune", address)

@@ -23,7 +23,7 @@ from tests.support.reading import words
 from tests.support.tasks import run_tasks
 from tests.support.tokens import post
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 
 PAGE = PROJECT / "docs/contest/problems/scored-answers.md"
 OVERVIEW = "/admin/contest/course/"
@@ -100,6 +100,7 @@ def course(transactional_db, tmp_path) -> Iterator[JudgedCourse]:
         yield JudgedCourse(runner)
 
 
+@pytest.mark.exhaustive
 def test_the_last_predictions_get_their_hidden_score_when_it_is_applied(course):
     files = example("rents")
     course.drop_ready(files)
@@ -128,6 +129,7 @@ def test_the_last_predictions_get_their_hidden_score_when_it_is_applied(course):
     assert not Job.objects.filter(state="failed").exists()
 
 
+@pytest.mark.exhaustive
 def test_an_optimisation_can_beat_the_jury_and_its_tests_add_up(course):
     files = example("cargo")
     course.drop_ready(files)
@@ -150,11 +152,13 @@ def cargo_with_negative_scores() -> dict[str, str]:
     return files | {validator: files[validator].replace("str(load)", "str(450 - load)")}
 
 
+@pytest.mark.exhaustive
 def test_a_negative_score_gives_no_verdict(course):
     course.drop_ready(cargo_with_negative_scores())
     assert "outside of 0" in course.answer(course.team, b"2 3")
 
 
+@pytest.mark.exhaustive
 def test_the_jury_is_warned_of_a_legacy_packages_negative_score(course):
     files = cargo_with_negative_scores()
     settings = "name: Cargo\ntype: scoring\nvalidation: custom score\nlimits: {time_limit: 5}\n"

@@ -2,8 +2,6 @@
 
 import pytest
 
-pytestmark = pytest.mark.exhaustive
-
 CLIENT, OUTER, FORGED = "203.0.113.9", "198.51.100.7", "192.0.2.66"
 HERE = "127.0.0.1"
 """The last proxy's address, or the client's own where there is no proxy: that of the connection."""
@@ -22,6 +20,7 @@ def client_of(site):
     ask(0)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("proxies", "forwarded", "client"),
     [
@@ -48,6 +47,7 @@ def test_the_client_is_whom_the_outermost_proxy_saw(client_of, proxies, forwarde
     assert client_of(proxies, **headers) == client
 
 
+@pytest.mark.exhaustive
 def test_a_header_sent_in_two_lines_is_one(site, client_of):
     client_of(1)
 
@@ -56,6 +56,7 @@ def test_a_header_sent_in_two_lines_is_one(site, client_of):
     assert site.http.get(f"{site.url}/address", headers=lines).json()["client"] == CLIENT
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("proxies", [0, 1])
 def test_no_other_header_names_the_client(client_of, proxies):
     headers = ("Forwarded", "X_Real_IP", "X_Client_IP", "Client_IP", "True_Client_IP", "CF_Connecting_IP", "X_Cluster_Client_IP", "Via")

@@ -7,11 +7,10 @@ import pytest
 
 from tests.support.patience import until
 
-pytestmark = pytest.mark.exhaustive
-
 LOGIN = b"POST /login HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}"
 
 
+@pytest.mark.exhaustive
 def test_a_login_whose_caller_hangs_up_at_once_costs_nothing(site):
     for _ in range(20):
         with socket.create_connection(("127.0.0.1", site.port)) as line:
@@ -22,6 +21,7 @@ def test_a_login_whose_caller_hangs_up_at_once_costs_nothing(site):
     assert site.count("logins") == 1
 
 
+@pytest.mark.exhaustive
 def test_logins_hold_up_no_page(site):
     logins = [site.telling(site.post, "/login?held") for _ in range(4)]
     until(lambda: site.count("logins") > 0)

@@ -19,8 +19,6 @@ from config.server.process import TURN_SECONDS, settle
 from tests.support.front import PROJECT, serving
 from tests.support.patience import SOON, until
 
-pytestmark = pytest.mark.exhaustive
-
 
 @pytest.fixture
 def let_wait():
@@ -74,6 +72,7 @@ def _arrived(line):
         return False
 
 
+@pytest.mark.exhaustive
 def test_a_job_announced_in_one_process_reaches_a_waiter_of_any(pair, waiting_claims):
     lines = waiting_claims(pair, 8)
 
@@ -85,6 +84,7 @@ def test_a_job_announced_in_one_process_reaches_a_waiter_of_any(pair, waiting_cl
     assert len(answered(lines)) == 8
 
 
+@pytest.mark.exhaustive
 def test_one_announcement_answers_one_waiter_in_all_processes(pair, waiting_claims):
     lines = waiting_claims(pair, 8)
 
@@ -97,6 +97,7 @@ def test_one_announcement_answers_one_waiter_in_all_processes(pair, waiting_clai
     assert pair.count("polls") - 8 <= 12
 
 
+@pytest.mark.exhaustive
 def test_jobs_announced_as_one_reach_waiters_of_all_processes(pair, waiting_claims):
     lines = waiting_claims(pair, 8)
 
@@ -105,6 +106,7 @@ def test_jobs_announced_as_one_reach_waiters_of_all_processes(pair, waiting_clai
     until(lambda: len(answered(lines)) == 8, SOON)
 
 
+@pytest.mark.exhaustive
 def test_at_its_end_a_process_answers_every_wait_and_uses_up_no_grace(let_wait, waiting_claims):
     with serving(graceful=40) as site:
         submission = uuid4()
@@ -120,6 +122,7 @@ def test_at_its_end_a_process_answers_every_wait_and_uses_up_no_grace(let_wait, 
         assert seconds < 20
 
 
+@pytest.mark.exhaustive
 def test_a_request_under_way_at_the_end_is_answered():
     with serving() as site:
         page = site.telling(site.get, "/slow", seconds=1)
@@ -130,6 +133,7 @@ def test_a_request_under_way_at_the_end_is_answered():
         assert page.status == 200
 
 
+@pytest.mark.exhaustive
 def test_one_command_serves_the_site(transactional_db):
     with socket.create_server(("127.0.0.1", 0)) as probe:
         port = probe.getsockname()[1]
@@ -154,6 +158,7 @@ def _status(port):
         return None
 
 
+@pytest.mark.exhaustive
 def test_a_server_without_a_database_says_so():
     environment = {name: value for name, value in os.environ.items() if name != "DATABASE_URL"}
     command = [sys.executable, "-m", "gunicorn", "-c", "config/gunicorn.py"]
@@ -164,6 +169,7 @@ def test_a_server_without_a_database_says_so():
     assert "DATABASE_URL" in done.stderr
 
 
+@pytest.mark.exhaustive
 def test_a_killed_master_leaves_no_worker_that_holds_its_port():
     with serving() as site:
         site.process.kill()
@@ -172,11 +178,11 @@ def test_a_killed_master_leaves_no_worker_that_holds_its_port():
         until(lambda: _status(site.port) is None)
 
 
+@pytest.mark.exhaustive
 def test_a_server_process_shares_its_interpreter_in_short_turns(site):
     assert site.get("/turn").json()["seconds"] == pytest.approx(TURN_SECONDS)
 
 
-@pytest.mark.gate
 def test_what_lives_as_long_as_the_process_is_not_walked_by_the_collector():
     gc.unfreeze()  # the test run has frozen its own objects
     try:

@@ -9,7 +9,6 @@ import pytest
 
 from tests.support.patience import ANSWER_SECONDS, until
 
-pytestmark = pytest.mark.exhaustive
 PAGE = "/contests/cup/scoreboard"
 
 
@@ -19,6 +18,7 @@ def anonymous(site, path=PAGE, **headers):
     return site.http.get(site.url + path, headers=told)
 
 
+@pytest.mark.exhaustive
 def test_readers_who_wait_together_share_one_rendering(site):
     readers = [site.telling(anonymous, site, f"{PAGE}?seconds=0.05") for _ in range(20)]
 
@@ -26,6 +26,7 @@ def test_readers_who_wait_together_share_one_rendering(site):
     assert 1 <= site.count("pages") < 10
 
 
+@pytest.mark.exhaustive
 def test_no_reader_gets_a_page_that_is_older_than_the_request(site):
     crowd = [site.telling(anonymous, site) for _ in range(10)]
     until(lambda: site.count("pages") > 0)
@@ -37,6 +38,7 @@ def test_no_reader_gets_a_page_that_is_older_than_the_request(site):
     assert {reader.status for reader in crowd} == {200}
 
 
+@pytest.mark.exhaustive
 def test_a_page_that_has_not_changed_is_not_sent_again(site):
     first = anonymous(site)
     again = anonymous(site, If_None_Match=first.headers["ETag"])
@@ -46,6 +48,7 @@ def test_a_page_that_has_not_changed_is_not_sent_again(site):
     assert other.status_code == 200
 
 
+@pytest.mark.exhaustive
 def test_a_page_is_compressed_for_browsers_that_can_read_it(site):
     plain = anonymous(site)
     with httpx.stream("GET", site.url + PAGE, headers={"Accept-Encoding": "gzip"}, timeout=ANSWER_SECONDS) as answer:
@@ -57,6 +60,7 @@ def test_a_page_is_compressed_for_browsers_that_can_read_it(site):
     assert anonymous(site, Accept_Encoding="gzip", If_None_Match=answer.headers["ETag"]).status_code == 304
 
 
+@pytest.mark.exhaustive
 def test_a_page_tells_one_reader_nothing_of_another(site):
     said = anonymous(site, Cookie="theme=dark; secret=mine", User_Agent="Mine", Accept_Language="de-CH, fr;q=0.3", Referer="/mine").text
 
@@ -65,18 +69,21 @@ def test_a_page_tells_one_reader_nothing_of_another(site):
     assert "'de" in said
 
 
+@pytest.mark.exhaustive
 def test_who_has_logged_in_gets_a_page_of_their_own(site):
     pages = [anonymous(site, Cookie=f"sessionid={name}").text for name in ("ada", "grace")]
 
     assert ["ada" in pages[0], "grace" in pages[1]] == [True, True]
 
 
+@pytest.mark.exhaustive
 def test_a_page_that_sets_a_cookie_is_not_shared(site):
     cookies = {anonymous(site, "/contests/cup/new").headers["Set-Cookie"] for _ in range(2)}
 
     assert len(cookies) == 2
 
 
+@pytest.mark.exhaustive
 def test_a_shared_page_does_not_wait_for_the_pages_of_single_readers(site):
     own = [site.telling(anonymous, site, "/slow?held") for _ in range(3)]
     until(lambda: site.count("slow") == 3)  # as many as there are threads for pages
@@ -86,6 +93,7 @@ def test_a_shared_page_does_not_wait_for_the_pages_of_single_readers(site):
     assert {one.status for one in own} == {200}
 
 
+@pytest.mark.exhaustive
 def test_a_page_whose_readers_have_gone_is_not_rendered(site):
     busy = site.telling(anonymous, site, f"{PAGE}?seconds=0.5")
     until(lambda: site.count("pages") == 1)
@@ -98,6 +106,7 @@ def test_a_page_whose_readers_have_gone_is_not_rendered(site):
     assert site.count("pages") <= 4
 
 
+@pytest.mark.exhaustive
 def test_pages_leave_the_processor_to_others(site):
     began = time.monotonic()
     while time.monotonic() < began + 1.5:
@@ -106,6 +115,7 @@ def test_pages_leave_the_processor_to_others(site):
     assert site.count("pages") <= 6  # each of them took 0.05 s, and rested for 0.3 s
 
 
+@pytest.mark.exhaustive
 def test_a_stranger_who_asks_for_many_pages_holds_up_neither_teams_nor_other_readers(site):
     strangers = [site.telling(anonymous, site, f"{PAGE}?seconds=0.05&n={number}") for number in range(60)]
     until(lambda: site.count("pages") > 0)

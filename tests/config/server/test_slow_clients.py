@@ -20,7 +20,6 @@ from config.server.uvicorn_http import Connection
 from tests.support.front import MEGABYTE, PATIENCE, peak_memory, serving
 from tests.support.patience import ANSWER_SECONDS, until
 
-pytestmark = pytest.mark.exhaustive
 FILES = "/api/v1/runner/files"
 
 
@@ -54,6 +53,7 @@ def answer(line):
     return response.status, response.getheader("Content-Type"), json.loads(response.read())
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "sent",
     [
@@ -73,6 +73,7 @@ def test_a_request_that_does_not_arrive_is_given_up(site, sent):
         assert line.recv(1) == b""
 
 
+@pytest.mark.exhaustive
 def test_a_head_that_comes_byte_by_byte_is_given_up_too(site):
     with lines(site, 1, b"GET /echo/x HTTP/1.1\r\nX: ") as (line,):
         for _ in range(int(4 * PATIENCE / 0.05)):
@@ -83,6 +84,7 @@ def test_a_head_that_comes_byte_by_byte_is_given_up_too(site):
         assert answer(line)[0] == 408
 
 
+@pytest.mark.exhaustive
 def test_the_next_request_of_a_connection_is_given_up_too(site):
     with lines(site, 1, head("GET", "/echo/x")) as (line,):
         assert answer(line)[0] == 200
@@ -91,6 +93,7 @@ def test_the_next_request_of_a_connection_is_given_up_too(site):
         assert answer(line)[0] == 408
 
 
+@pytest.mark.exhaustive
 def test_a_client_that_waits_to_be_asked_for_its_body_is_not_given_up(site):
     busy = [site.telling(site.get, "/slow", seconds=1.5 * PATIENCE) for _ in range(3)]
     until(lambda: site.count("slow") == 3)
@@ -99,7 +102,6 @@ def test_a_client_that_waits_to_be_asked_for_its_body_is_not_given_up(site):
     assert {page.status for page in busy} == {200}
 
 
-@pytest.mark.gate
 def test_a_connection_that_was_closed_is_not_kept_in_memory():
     made: list[Connection] = []
 
@@ -123,15 +125,18 @@ def test_a_connection_that_was_closed_is_not_kept_in_memory():
     assert not asyncio.run(is_kept())
 
 
+@pytest.mark.exhaustive
 def test_a_connection_that_is_never_used_is_closed_without_a_word(site):
     with lines(site, 1, b"") as (line,):
         assert line.recv(100) == b""
 
 
+@pytest.mark.exhaustive
 def test_a_client_is_not_blamed_for_the_time_the_server_takes(site):
     assert site.get("/slow", seconds=2 * PATIENCE).text == "done"
 
 
+@pytest.mark.exhaustive
 def test_an_upload_that_goes_on_slowly_is_taken(site, patience):
     patience(4)
     pieces, piece = 8, 70_000
@@ -143,6 +148,7 @@ def test_an_upload_that_goes_on_slowly_is_taken(site, patience):
         assert answer(line)[::2] == (200, {"size": pieces * piece})
 
 
+@pytest.mark.exhaustive
 def test_a_download_that_goes_on_slowly_is_sent_whole(site, patience):
     patience(4)
     with lines(site, 1, head("GET", f"{FILES}/zeros?size={MEGABYTE}"), taking=32_768) as (line,):
@@ -154,6 +160,7 @@ def test_a_download_that_goes_on_slowly_is_sent_whole(site, patience):
             received += len(piece)
 
 
+@pytest.mark.exhaustive
 def test_stalled_downloads_hold_up_no_other(site, patience):
     patience(60)
     with lines(site, 12, head("GET", f"{FILES}/endless", Authorization="a"), taking=4096):
@@ -165,6 +172,7 @@ def test_stalled_downloads_hold_up_no_other(site, patience):
     until(lambda: site.count("ended") == 12)
 
 
+@pytest.mark.exhaustive
 def test_stalled_downloads_end(site):
     with lines(site, 12, head("GET", f"{FILES}/endless", Authorization="a"), taking=4096):
         until(lambda: site.count("ended") == 12)
@@ -172,6 +180,7 @@ def test_stalled_downloads_end(site):
     assert site.count("blocks") * 2**16 < MEGABYTE
 
 
+@pytest.mark.exhaustive
 def test_a_client_that_stalls_all_its_transfers_waits_for_itself_alone(site, patience):
     patience(60)
     stalled = head("POST", FILES, length=MEGABYTE, Authorization="a") + bytes(100_000)
@@ -187,6 +196,7 @@ def test_a_client_that_stalls_all_its_transfers_waits_for_itself_alone(site, pat
     assert own.status == 200
 
 
+@pytest.mark.exhaustive
 def test_a_long_body_of_nobody_is_refused_and_not_received(site):
     with lines(site, 1, head("POST", f"{FILES}/refuse", length=50 * MEGABYTE)) as (line,):
         response = http.client.HTTPResponse(line)
@@ -195,17 +205,20 @@ def test_a_long_body_of_nobody_is_refused_and_not_received(site):
         assert response.status == 401
 
 
+@pytest.mark.exhaustive
 def test_a_long_body_of_nobody_is_too_large_where_everybody_may_write(site):
     for content in (bytes(100_000), iter([bytes(50_000)] * 10)):
         assert httpx.post(f"{site.url}/echo/x", content=content, timeout=ANSWER_SECONDS).status_code == 400
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("length", [5, 5 * MEGABYTE])
 def test_credentials_are_looked_at_before_a_body_is_asked_for(site, length):
     with lines(site, 1, head("POST", f"{FILES}/refuse", length=length, Expect="100-continue")) as (line,):
         assert line.recv(100).startswith(b"HTTP/1.1 401")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("headers", [{}, {"Authorization": "a"}], ids=["nobody", "somebody"])
 def test_a_body_that_may_be_sent_is_asked_for(site, headers):
     with lines(site, 1, head("POST", "/echo/x", length=5, Expect="100-continue", **headers)) as (line,):
@@ -215,6 +228,7 @@ def test_a_body_that_may_be_sent_is_asked_for(site, headers):
         assert answer(line)[2]["body"] == "hello"
 
 
+@pytest.mark.exhaustive
 def test_stalled_bodies_of_nobody_hold_little_memory(site, patience):
     patience(60)
     before = peak_memory(site)
@@ -228,6 +242,7 @@ def test_stalled_bodies_of_nobody_hold_little_memory(site, patience):
     assert peak_memory(site) - before < 64 * MEGABYTE
 
 
+@pytest.mark.exhaustive
 def test_a_request_whose_caller_has_gone_is_not_begun(site):
     busy = [site.telling(site.get, "/slow", held=1) for _ in range(3)]
     until(lambda: site.count("slow") == 3)
@@ -241,10 +256,12 @@ def test_a_request_whose_caller_has_gone_is_not_begun(site):
     assert site.count("slow") == 4
 
 
+@pytest.mark.exhaustive
 def test_a_stream_may_ask_the_database_for_each_piece(site):
     assert site.get("/pieces", n=50).text == "".join(str(number) for number in range(50))
 
 
+@pytest.mark.exhaustive
 def test_requests_cut_off_at_the_end_are_told_so():
     upload = head("POST", FILES, length=MEGABYTE, Authorization="a") + bytes(1000)
     with serving(graceful=3) as site:

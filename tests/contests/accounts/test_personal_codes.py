@@ -163,7 +163,6 @@ def test_a_person_without_a_contest_has_the_field_for_any_code(cup, client):
     assert not elements(browser.get("/"), "[name=code]")
 
 
-@pytest.mark.exhaustive
 def test_a_new_code_detaches_a_wrong_account_and_keeps_its_submissions(cup, client, codes):
     wrong, right = person("1", "mallory"), person("2")
     enter(wrong, codes[0])
@@ -209,7 +208,6 @@ def test_a_password_beside_a_code_is_refused(cup, client):
     assert "leave the passwords out" in words(answer)
 
 
-@pytest.mark.exhaustive
 def test_new_passwords_for_all_replace_only_the_codes_that_were_not_entered(cup, client, codes):
     browser = person("1")
     enter(browser, codes[0])
@@ -223,7 +221,6 @@ def test_new_passwords_for_all_replace_only_the_codes_that_were_not_entered(cup,
     assert enter(person("2"), codes_on(answer)[0]).status_code == 302
 
 
-@pytest.mark.exhaustive
 def test_copied_teams_keep_their_accounts_or_need_codes_of_their_own(cup, client, codes):
     browser, later = person("1"), factories.ActivityFactory(slug="later")
     enter(browser, codes[0])
@@ -294,7 +291,6 @@ def test_another_contest_s_placeholder_is_refused(client, codes):
     assert "only holds an entry in another contest" in words(answer)
 
 
-@pytest.mark.exhaustive
 def test_a_copied_team_that_got_a_code_is_not_copied_again(cup, client):
     later = factories.ActivityFactory(slug="later")
     copy_teams(later.id, source=cup.activity)

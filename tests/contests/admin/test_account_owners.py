@@ -31,7 +31,6 @@ from tests.factories import (
 )
 from tests.support.contests import API, program
 from tests.support.dropping import archive
-from tests.support.levels import first_in_gate
 from tests.support.reading import texts, told, words
 
 pytestmark = pytest.mark.django_db
@@ -111,8 +110,10 @@ def as_an_operator():
     StaffFactory(username="heron", password=PASSWORD)
 
 
-@first_in_gate("login", ["heron", "HERON"])
-@first_in_gate("make", [by_openid, by_registering, by_an_administrator, by_another_organizer_who_deleted_the_team, as_an_operator])
+@pytest.mark.parametrize("login", ["heron", "HERON"])
+@pytest.mark.parametrize(
+    "make", [by_openid, by_registering, by_an_administrator, by_another_organizer_who_deleted_the_team, as_an_operator]
+)
 def test_adding_a_stranger_as_a_team_gives_no_password_for_the_account(x, make, login):
     make()
     before = stored_password()

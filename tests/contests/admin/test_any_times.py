@@ -16,7 +16,6 @@ from tests.factories import ParticipantFactory
 from tests.support.dialogs import filled
 from tests.support.reading import words
 
-pytestmark = pytest.mark.exhaustive
 MINUTE, TICK = timedelta(minutes=1), timedelta(microseconds=1)
 CLOCK_CHANGES = [
     ("Europe/Rome", "2037-10-25T01:00Z"),
@@ -161,6 +160,7 @@ def scored_at(sent, start, end):
     return at if start <= at < end else None
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", [6, *(pytest.param(seed, marks=pytest.mark.exhaustive) for seed in (1, 7, 8))])
 def test_after_any_changes_the_times_are_as_said_and_submissions_keep_theirs(cup, client, clock, seed):
     director = Director(cup, client, clock, seed)

@@ -1,7 +1,5 @@
 """The jury disqualifies a team and sets verdicts by hand, and takes both back."""
 
-import pytest
-
 from config.shared.database import database_now
 from contests import publishing
 from contests.access import EVERYTHING, Role
@@ -15,8 +13,6 @@ from tests.support.checker import checked, forged, publish
 from tests.support.contests import program
 from tests.support.ledger import equal
 from tests.support.reading import texts, words
-
-pytestmark = pytest.mark.exhaustive
 
 DESK = "/admin/contest/cup/"
 API = "/api/v1/activities/cup/"
@@ -106,7 +102,6 @@ def test_points_by_hand_combine_with_other_tries_only_by_subtask(cup, client, tm
         assert checked(document, tmp_path).endswith("equal: 2 teams, 2 submissions\n")
 
 
-@pytest.mark.gate
 def test_the_freeze_hides_a_verdict_by_hand_and_a_team_with_rulings_can_be_erased(cup, client):
     cup.at("frozen")
     sent, public = cup.judged(cup.ravens, "Wrong answer"), cup.browser(Role.PUBLIC)

@@ -16,7 +16,7 @@ from tests import factories
 from tests.support.dropping import archive, drop, problem
 from tests.support.reading import words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.exhaustive]
+pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
@@ -47,6 +47,7 @@ def replace(client, contest, cut):
     client.post(f"/admin/contests/assignment/{task_of(contest).id}/replace/", said)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("change", [drop, replace])
 @pytest.mark.parametrize("shared_by", ["dropping", "copying", "pinning"])
 def test_an_edited_package_stays_in_its_contest(client, contests, shared_by, change):
@@ -63,6 +64,7 @@ def test_an_edited_package_stays_in_its_contest(client, contests, shared_by, cha
     assert client.get("/admin/contest/old/problems/A/versions/2").status_code == 404
 
 
+@pytest.mark.exhaustive
 @pytest.mark.django_db(transaction=True)
 def test_a_contest_with_submissions_leaves_its_copy_alone_and_audits_as_equal(client, contests):
     old, new = contests
@@ -77,6 +79,7 @@ def test_a_contest_with_submissions_leaves_its_copy_alone_and_audits_as_equal(cl
     assert "equal" in said.getvalue().lower()
 
 
+@pytest.mark.exhaustive
 def test_practice_does_not_take_over_a_problem_of_that_name(client, contests):
     old, new = contests
     drop(client, new, practice=problem("Secret"))
@@ -87,7 +90,6 @@ def test_practice_does_not_take_over_a_problem_of_that_name(client, contests):
     assert (seen(made)[0], seen(new)) == ("Practice", before)
 
 
-@pytest.mark.gate
 def test_the_library_names_the_contests_that_a_change_reaches(client, contests):
     copy(client, *contests)
     address = f"/admin/judging/problem/{task_of(contests[0]).problem_id}/"

@@ -21,7 +21,7 @@ from tests import factories
 from tests.support.dropping import drop, problem
 from tests.support.reading import elements, links, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.exhaustive]
+pytestmark = pytest.mark.django_db
 PAGE = "/admin/contest/cup/problems/"
 OTHER_TEST = {"data/secret/2.in": "2 2\n", "data/secret/2.ans": "4\n"}
 """Has another answer, because a problem with equal answers gets a warning."""
@@ -62,6 +62,7 @@ def running_limits():
     return sorted(json.loads(one.lane.config)["limits"]["timeMs"] for one in Verification.objects.filter(state="working"))
 
 
+@pytest.mark.exhaustive
 def test_solutions_that_are_being_timed_are_not_called_untried(client, judge):
     page = judge(fast=20, fair=None, slow=None)
 
@@ -69,6 +70,7 @@ def test_solutions_that_are_being_timed_are_not_called_untried(client, judge):
     assert "not tried" not in words(page) + words(client.get("/admin/contest/cup/"))
 
 
+@pytest.mark.exhaustive
 def test_a_limit_beyond_doubt_is_set_and_tried_without_a_click(client, judge):
     page = judge(fast=20, fair=700, slow=10_000)
 
@@ -80,6 +82,7 @@ def test_a_limit_beyond_doubt_is_set_and_tried_without_a_click(client, judge):
     assert "The time limit follows from accepted/fair.py in Python 3." in rows_of(Activity.objects.get())[0].notes
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("timed", "is_set"), [("new.py", True), ("new.cpp", False)])
 def test_a_solution_in_python_2_is_skipped_and_one_in_python_3_stands_in(client, timed, is_set):
     contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
@@ -92,6 +95,7 @@ def test_a_solution_in_python_2_is_skipped_and_one_in_python_3_stands_in(client,
     assert rows_of(contest)[0].needs_limit is not is_set
 
 
+@pytest.mark.exhaustive
 def test_a_limit_that_was_typed_during_the_measurement_stays(client, judge):
     queue.sweep()
     set_time_limit(Assignment.objects.get(slug="A"), 3)
@@ -102,6 +106,7 @@ def test_a_limit_that_was_typed_during_the_measurement_stays(client, judge):
     assert [MEASURED_LIMIT in row.notes for row in rows_of(Activity.objects.get())] == [False, True]
 
 
+@pytest.mark.exhaustive
 def test_a_measured_limit_gives_way_to_that_of_a_new_package_and_a_typed_one_stays(client, judge):
     assert "A Oak 4 s" in words(judge(fast=20, fair=700, slow=10_000))
     set_time_limit(Assignment.objects.get(slug="B"), 3)
@@ -113,6 +118,7 @@ def test_a_measured_limit_gives_way_to_that_of_a_new_package_and_a_typed_one_sta
     assert "B Elm 3 s" in words(page)
 
 
+@pytest.mark.exhaustive
 def test_the_limit_of_a_problem_with_a_warning_is_only_proposed(client, judge):
     files = problem("Ash", "grading_mode: strict") | OTHER_TEST | SOLUTIONS
     drop(client, Activity.objects.get(), C=files)
@@ -122,6 +128,7 @@ def test_the_limit_of_a_problem_with_a_warning_is_only_proposed(client, judge):
     assert "C Ash. Proposed: 4 s" in page
 
 
+@pytest.mark.exhaustive
 def test_the_limit_of_a_problem_that_two_contests_share_is_only_proposed(client, judge):
     shared = Assignment.objects.get(slug="A").problem
     assign(factories.RoundFactory(), shared, slug="A")
@@ -131,6 +138,7 @@ def test_the_limit_of_a_problem_that_two_contests_share_is_only_proposed(client,
     assert "A Oak. Proposed: 4 s" in page
 
 
+@pytest.mark.exhaustive
 def test_one_click_accepts_all_proposals_and_tries_the_solutions_with_them(client, judge):
     assert "0 of 3 done" in words(client.get(PAGE))
     page = judge(fast=20, fair=700, slow=1500)
@@ -146,6 +154,7 @@ def test_one_click_accepts_all_proposals_and_tries_the_solutions_with_them(clien
     assert running_limits() == [2000, 4000]
 
 
+@pytest.mark.exhaustive
 def test_a_proposal_is_accepted_and_tried_while_a_slow_solution_is_still_measured(client, judge):
     page = judge(fast=20, fair=700, slow=None)
 
@@ -155,6 +164,7 @@ def test_a_proposal_is_accepted_and_tried_while_a_slow_solution_is_still_measure
     assert not Job.objects.filter(state="running").exists()
 
 
+@pytest.mark.exhaustive
 def test_a_typed_limit_is_tried_without_waiting_for_the_measurement(client, judge):
     queue.sweep()
     set_time_limit(Assignment.objects.get(slug="A"), 3)
@@ -165,6 +175,7 @@ def test_a_typed_limit_is_tried_without_waiting_for_the_measurement(client, judg
     assert Job.objects.filter(state="queued").count() == 3
 
 
+@pytest.mark.exhaustive
 def test_a_proposal_that_was_not_seen_is_not_accepted(client, judge):
     seen = fields(judge(fast=20, fair=700, slow=1500))
     client.post(f"{PAGE}measure")
@@ -175,6 +186,7 @@ def test_a_proposal_that_was_not_seen_is_not_accepted(client, judge):
     assert after.count("needs a time limit") == after.count("has changed meanwhile") == 2
 
 
+@pytest.mark.exhaustive
 def test_a_correct_solution_that_ran_out_of_time_is_measured_with_more(client, judge):
     page = words(judge(fast=20, fair=10_000, slow=10_000))
     client.post(f"{PAGE}measure")
@@ -183,6 +195,7 @@ def test_a_correct_solution_that_ran_out_of_time_is_measured_with_more(client, j
     assert running_limits() == [60_000, 60_000]
 
 
+@pytest.mark.exhaustive
 def test_accepted_solutions_count_if_none_is_marked_as_correct(client, judge):
     files = {f"submissions/other/{name}.py": "print(3)" for name in ("fair", "slow")}
     drop(client, Activity.objects.get(), C=problem("Ash", "") | files)
@@ -192,7 +205,6 @@ def test_accepted_solutions_count_if_none_is_marked_as_correct(client, judge):
     assert "0.9 s in Python 3, times 5, rounded up. No solution is marked as correct" in page
 
 
-@pytest.mark.gate
 def test_a_trial_that_was_cancelled_before_any_verdict_changes_nothing(client):
     contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
     drop(client, contest, A=problem("Oak") | SOLUTIONS)
@@ -206,7 +218,6 @@ def test_a_trial_that_was_cancelled_before_any_verdict_changes_nothing(client):
     assert "look at the jury solutions" not in page
 
 
-@pytest.mark.gate
 def test_a_solution_that_cannot_be_judged_has_no_unexpected_verdict(client):
     contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
     drop(client, contest, A=problem("Oak") | {"submissions/accepted/sum.cob": "DISPLAY 3."})
@@ -219,6 +230,7 @@ def test_a_solution_that_cannot_be_judged_has_no_unexpected_verdict(client):
     assert "another verdict" not in page
 
 
+@pytest.mark.exhaustive
 def test_the_overview_of_a_running_contest_names_a_missing_limit_until_it_is_set(client):
     contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() - timedelta(hours=1), enrolment_open=True)
     drop(client, contest, A=problem("Oak"), B=problem("Elm", ""))
@@ -238,6 +250,7 @@ def report_all(box, **report):
     queue.sweep()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("runner_comes_first", [True, False])
 def test_a_language_that_no_runner_has_is_skipped_in_either_order(client, runner_comes_first):
     contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
@@ -258,6 +271,7 @@ def test_a_language_that_no_runner_has_is_skipped_in_either_order(client, runner
     assert not Job.objects.filter(state="queued").exists()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("flag", "is_expected"), [("always_accept", True), ("accept_if_any_accepted", False)])
 def test_a_grader_that_always_accepts_lets_a_correct_solution_lose_points(client, flag, is_expected):
     contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
@@ -274,6 +288,7 @@ def test_a_grader_that_always_accepts_lets_a_correct_solution_lose_points(client
     assert ("accepted/a.py: the grader accepts it with only 70 of 100 points" in page) is is_expected
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("other", "warnings"), [(Verdict.ACCEPTED, 0), (Verdict.PARTIAL, 2)])
 def test_lost_points_are_a_warning_only_if_no_solution_gets_all(client, other, warnings):
     contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
@@ -294,7 +309,6 @@ def test_lost_points_are_a_warning_only_if_no_solution_gets_all(client, other, w
     assert len(row.urgent_notes) == warnings
 
 
-@pytest.mark.gate
 def test_a_problem_without_solutions_is_proposed_a_usual_limit_and_waits_for_the_click(client):
     contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
     page = drop(client, contest, A=problem("Oak", ""))
@@ -307,6 +321,7 @@ def test_a_problem_without_solutions_is_proposed_a_usual_limit_and_waits_for_the
     assert "no submissions of its own" not in after
 
 
+@pytest.mark.exhaustive
 def test_a_limit_that_is_being_measured_is_no_error_before_the_start(client, judge):
     checks = words(client.get("/admin/contest/cup/"))
 

@@ -19,7 +19,7 @@ from tests.support.conformance import ids_of_their_own
 from tests.support.contests import account, send
 
 pytest_plugins = ["schemathesis.pytest.plugin"]
-pytestmark = [ids_of_their_own, pytest.mark.exhaustive]
+pytestmark = ids_of_their_own
 OURS = re.compile(r"^/api/v1/(identity|activities|submissions|runners|fleets|pools|jobs|alerts|maintenance)")
 CHECKS = [not_a_server_error, response_schema_conformance]
 
@@ -38,6 +38,7 @@ def everybody(contest, student):
     return {name: morsel.value for name, morsel in student.cookies.items()}
 
 
+@pytest.mark.exhaustive
 @described.include(path_regex=OURS.pattern).parametrize()
 @settings(
     max_examples=5,

@@ -13,7 +13,6 @@ from django_structlog.signals import bind_extra_request_metadata
 
 from tests.factories import logged_in
 from tests.support.contests import API, PASSWORD, account
-from tests.support.levels import first_in_gate
 
 LOGIN = f"{API}/identity/login?useSessionCookies=true"
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -127,7 +126,7 @@ def test_logging_out_ends_the_session_and_may_be_repeated(client):
 # Never usable from another site.
 
 
-@first_in_gate(
+@pytest.mark.parametrize(
     "headers",
     [
         {"Origin": "https://evil.example"},
@@ -139,7 +138,7 @@ def test_logging_out_ends_the_session_and_may_be_repeated(client):
         {"Sec-Fetch-Site": "same-site"},
     ],
 )
-@first_in_gate("path", ["identity/login", "identity/logout", "activities/SPRING/enrolment"])
+@pytest.mark.parametrize("path", ["identity/login", "identity/logout", "activities/SPRING/enrolment"])
 def test_another_site_changes_nothing_in_anybodys_name(contest, student, headers, path):
     answer = student.post(f"{API}/{path}", {"email": "x", "password": "x"}, content_type="application/json", headers=headers)
 

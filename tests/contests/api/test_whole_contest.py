@@ -32,7 +32,6 @@ from tests.support.reading import texts
 from tests.support.tasks import run_tasks
 from tests.support.tokens import post, program_of
 
-pytestmark = pytest.mark.exhaustive
 COURSE = "activities/course"
 ADDRESS = f"/api/v1/{COURSE}"
 
@@ -90,6 +89,7 @@ def rejudged(script, verdict) -> str:
     return f"{COURSE}/rejudgings/{begun.json()['id']}"
 
 
+@pytest.mark.exhaustive
 def test_a_corrected_test_changes_the_ranking_once_its_rejudging_is_applied(script):
     submit(script)
     judge(script, "Accepted")
@@ -116,6 +116,7 @@ def test_a_corrected_test_changes_the_ranking_once_its_rejudging_is_applied(scri
     assert best_row(script)["solved"] == 0
 
 
+@pytest.mark.exhaustive
 def test_a_rejudging_that_is_out_of_date_says_so_and_can_be_discarded(script):
     submit(script)
     judge(script, "Accepted")
@@ -136,6 +137,7 @@ def outdated(script) -> list[bool]:
     return marks[::-1]
 
 
+@pytest.mark.exhaustive
 def test_a_limit_that_changes_during_a_run_outdates_its_verdict(script):
     submit(script)
     submit(script)
@@ -160,6 +162,7 @@ def test_a_limit_that_changes_during_a_run_outdates_its_verdict(script):
     assert "Still with an earlier verdict: 1 submission." in overview.text
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("changed", ["tests", "limit"])
 def test_a_second_correction_outdates_what_a_rejudging_skipped_and_what_came_later(script, changed):
     submit(script)
@@ -187,6 +190,7 @@ def test_a_second_correction_outdates_what_a_rejudging_skipped_and_what_came_lat
     assert outdated(script) == [False, False]
 
 
+@pytest.mark.exhaustive
 def test_a_rejudging_of_a_problem_answers_for_a_submission_that_arrived_before_it_and_was_stored_after(script):
     submit(script)
     judge(script, "Accepted")
@@ -200,6 +204,7 @@ def test_a_rejudging_of_a_problem_answers_for_a_submission_that_arrived_before_i
     assert script.get(f"{ADDRESS}/rejudgings/{batch}").json()["outdated"] == 1
 
 
+@pytest.mark.exhaustive
 def test_a_rejudging_of_some_submissions_does_not_answer_for_the_others(script):
     for _ in range(2):
         chosen = submit(script).json()["id"]
@@ -212,6 +217,7 @@ def test_a_rejudging_of_some_submissions_does_not_answer_for_the_others(script):
     assert script.get(f"{ADDRESS}/rejudgings/{batch}").json()["outdated"] == 0
 
 
+@pytest.mark.exhaustive
 def test_a_rejudging_is_not_out_of_date_where_beginning_again_would_not_help(script):
     sent = [submit(script).json()["id"] for _ in range(3)]
     for _ in sent:
@@ -232,6 +238,7 @@ def test_a_rejudging_is_not_out_of_date_where_beginning_again_would_not_help(scr
     assert script.get(f"{ADDRESS}/rejudgings/{batch}").json()["outdated"] == 1
 
 
+@pytest.mark.exhaustive
 def test_limits_are_set_one_by_one_and_taken_back(script):
     own = script.get(f"{ADDRESS}/problems/A").json()["timeLimitSeconds"]
 
@@ -244,6 +251,7 @@ def test_limits_are_set_one_by_one_and_taken_back(script):
     assert patch(script, "/problems/B", submissionLimit=3).status_code == 404
 
 
+@pytest.mark.exhaustive
 def test_a_problem_without_a_time_limit_is_named_and_gets_one(script):
     files = {"1.in": "5 2\n", "1.out": "3\n", "statement.md": "# Minus\nSubtract."}
     script.post(f"{ADDRESS}/drops", {"package": SimpleUploadedFile("minus.zip", archive(files))})
@@ -255,7 +263,6 @@ def test_a_problem_without_a_time_limit_is_named_and_gets_one(script):
     assert "fault" not in patch(script, "/problems/B", timeLimitSeconds=1).json()
 
 
-@pytest.mark.gate
 def test_warnings_are_checked_only_after_they_were_read(script):
     upload(script, problem("Sum", "limits: {time_limit: 2}\nvalidator_flag: case_sensitive"), replaces="A")
     warnings = script.get(f"{ADDRESS}/problems/A").json()["warnings"]
@@ -268,6 +275,7 @@ def test_warnings_are_checked_only_after_they_were_read(script):
     assert f"Checked: {warnings[0]}" in checked["notes"]
 
 
+@pytest.mark.exhaustive
 def test_times_that_leave_a_submission_out_are_asked_about_in_plain_text(script):
     submit(script)
     judge(script, "Accepted")
@@ -286,7 +294,6 @@ def test_times_that_leave_a_submission_out_are_asked_about_in_plain_text(script)
     assert LedgerRecord.objects.filter(thread=Activity.objects.get().id).latest("n").actor == script.token.actor
 
 
-@pytest.mark.gate
 def test_wrong_times_name_their_member(script):
     wrong = {"closesAt": "2001-01-01T00:00:00Z", "freezeMinutes": 600, "opensAt": "tomorrow", "kind": "class"}
 
@@ -295,6 +302,7 @@ def test_wrong_times_name_their_member(script):
     }
 
 
+@pytest.mark.exhaustive
 def test_the_ranking_has_the_freezes_results_unless_the_public_one_is_asked_for(script):
     assert patch(script, freezeMinutes=250).status_code == 200
     submit(script)
@@ -312,6 +320,7 @@ def test_the_ranking_has_the_freezes_results_unless_the_public_one_is_asked_for(
     assert post(script, f"{COURSE}/end").status_code == 409
 
 
+@pytest.mark.exhaustive
 def test_a_contest_is_deleted_after_a_question(script):
     asked = script.delete(ADDRESS).json()
 
@@ -321,13 +330,13 @@ def test_a_contest_is_deleted_after_a_question(script):
     assert not Activity.objects.exists()
 
 
-@pytest.mark.gate
 def test_a_contest_with_submissions_stays(script):
     submit(script)
 
     assert script.delete(ADDRESS).json()["code"] == "row.stillUsed"
 
 
+@pytest.mark.exhaustive
 def test_an_operator_who_may_only_look_changes_nothing(script):
     submit(script)
     judge(script, "Accepted")
@@ -343,7 +352,6 @@ def test_an_operator_who_may_only_look_changes_nothing(script):
         assert {answer.status_code for answer in answers} == {403}
 
 
-@pytest.mark.gate
 def test_the_language_is_that_of_the_files_name_among_those_listed(script):
     ContestOptions.objects.update(languages=["python3"])
 
@@ -354,7 +362,6 @@ def test_the_language_is_that_of_the_files_name_among_those_listed(script):
     assert Submission.objects.get(author__isnull=False).props == '{"type":"icpc@1","language":"python3"}'
 
 
-@pytest.mark.gate
 def test_the_line_on_a_teams_page_submits(script):
     user = Participant.objects.get().user
     [curl, other] = texts(logged_in(user).get("/contests/course/languages"), "#terminal ~ ul pre")
@@ -367,7 +374,6 @@ def test_the_line_on_a_teams_page_submits(script):
     assert "python3" in Submission.objects.get(id=sent.json()["id"]).props
 
 
-@pytest.mark.gate
 @first_in_gate(("level", "told"), [(Feedback.FIRST_FAILED, 3), (Feedback.VERDICT, None), (Feedback.EXAM, None)])
 def test_a_team_learns_the_first_failed_test_where_its_page_names_it(script, level, told):
     ContestOptions.objects.update(feedback=level)
@@ -378,6 +384,7 @@ def test_a_team_learns_the_first_failed_test_where_its_page_names_it(script, lev
     assert script.get(address).json()["failedTest"] == 3
 
 
+@pytest.mark.exhaustive
 def test_a_second_rejudging_is_refused_until_the_first_is_settled(script):
     submit(script)
     judge(script, "Accepted")
@@ -398,7 +405,6 @@ ERASINGS = {
 }
 
 
-@pytest.mark.gate
 @first_in_gate("erasing", ERASINGS)
 def test_erasing_blanks_the_kept_answers(script, erasing):
     Activity.objects.update(demo=True)
@@ -417,7 +423,6 @@ def test_erasing_blanks_the_kept_answers(script, erasing):
     assert (repeat.status_code, repeat.json()["code"]) == (422, "key.erased")
 
 
-@pytest.mark.gate
 def test_an_empty_value_in_an_address_or_a_form_is_refused(script):
     form = {"package": SimpleUploadedFile("sum.zip", archive(corrected())), "replaces": ""}
 
@@ -427,6 +432,7 @@ def test_an_empty_value_in_an_address_or_a_form_is_refused(script):
     assert [list(one.json()["errors"]) for one in answers] == [["board"], ["group"], ["replaces"]]
 
 
+@pytest.mark.exhaustive
 def test_of_several_deletions_at_once_one_succeeds(script):
     address = f"{ADDRESS}?confirm={script.delete(ADDRESS).json()['confirm']}"
     operators = [program_of(script.token.user) for _ in range(4)]
@@ -436,7 +442,6 @@ def test_of_several_deletions_at_once_one_succeeds(script):
     assert sorted(answer.status_code for answer in answers) == [204, 404, 404, 404]
 
 
-@pytest.mark.gate
 def test_refused_teams_cost_no_hashing(script, monkeypatch):
     hashed = []
     monkeypatch.setattr(participant_import, "make_password", hashed.append)
@@ -449,7 +454,6 @@ def test_refused_teams_cost_no_hashing(script, monkeypatch):
     assert ([answer.status_code for answer in answers], hashed) == ([400, 409], [])
 
 
-@pytest.mark.gate
 def test_a_row_counts_its_solved_problems_where_points_decide_too(script):
     Activity.objects.update(scoring="best")
     submit(script)
@@ -461,7 +465,6 @@ def test_a_row_counts_its_solved_problems_where_points_decide_too(script):
     assert (row["solved"], row["problems"][0]["solved"]) == (1, True)
 
 
-@pytest.mark.gate
 def test_the_ranking_has_both_problems_of_one_letter(script):
     first = Assignment.objects.get()
     part = factories.RoundFactory(activity=first.round.activity, position=first.round.position + 1)
@@ -470,6 +473,7 @@ def test_the_ranking_has_both_problems_of_one_letter(script):
     assert len(best_row(script)["problems"]) == 2
 
 
+@pytest.mark.exhaustive
 def test_a_first_time_limit_has_the_solutions_tried(script):
     files = problem("Oak", "") | {"submissions/accepted/sum.py": "print(3)"}
     script.post(f"{ADDRESS}/drops", {"package": SimpleUploadedFile("oak.zip", archive(files))})

@@ -9,10 +9,11 @@ from tests.support.browser import PHONE, contest
 
 __all__ = ["contest"]
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 PROGRAM = b"s = 0\n\ns += input()  # " + b"a long line " * 20 + b"\nprint(s)\n"
 
 
+@pytest.mark.exhaustive
 def test_a_teacher_comments_on_a_line_and_the_pupil_answers(visit, log_in, shoot, contest):
     contest.at("running")
     ContestOptions.objects.update_or_create(activity=contest.activity, defaults={"kind": "class"})

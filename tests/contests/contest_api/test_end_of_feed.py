@@ -9,8 +9,6 @@ from contests.submissions import rulings
 from tests import factories
 from tests.support.contest_api import Tool, changes
 
-pytestmark = pytest.mark.exhaustive
-
 
 @pytest.fixture
 def readers(cup, clock):
@@ -32,6 +30,7 @@ def thaw(readers, clock):
         assert tool.follow()[-1]["data"]["end_of_updates"]
 
 
+@pytest.mark.exhaustive
 def test_practice_questions_and_new_colours_send_nothing_after_the_end_of_updates(cup, readers, clock):
     thaw(readers, clock)
     cup.judged(cup.ravens, "Accepted")
@@ -44,6 +43,7 @@ def test_practice_questions_and_new_colours_send_nothing_after_the_end_of_update
     assert [len(tool.get("clarifications")) for tool in readers] == [2, 1, 2]
 
 
+@pytest.mark.exhaustive
 def test_only_its_team_gets_the_judgement_of_practice(cup, readers, clock):
     thaw(readers, clock)
     sent = cup.judged(cup.ravens, "Wrong answer")
@@ -53,6 +53,7 @@ def test_only_its_team_gets_the_judgement_of_practice(cup, readers, clock):
     assert found == [[], [], ["WA"]]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("page", [3, 1000])
 def test_a_new_reader_gets_the_final_state_last_and_then_nothing(cup, readers, clock, monkeypatch, page):
     monkeypatch.setattr(pages, "PAGE", page)
@@ -69,6 +70,7 @@ def test_a_new_reader_gets_the_final_state_last_and_then_nothing(cup, readers, c
     assert late.follow() == []
 
 
+@pytest.mark.exhaustive
 def test_a_correction_opens_the_feed_again_and_brings_what_was_kept_back(cup, readers, clock):
     thaw(readers, clock)
     clarifications.ask(cup.ravens, "Did the Otters copy?", about=None)
@@ -85,7 +87,6 @@ def test_a_correction_opens_the_feed_again_and_brings_what_was_kept_back(cup, re
         assert [bool(event["data"]["end_of_updates"]) for event in tool.follow()] == [True]
 
 
-@pytest.mark.gate
 def test_in_the_freeze_a_private_change_does_not_repeat_the_final_state(cup, readers):
     cup.sent(cup.ravens)
     clarifications.ask(cup.ravens, "Why?", about=None)
@@ -93,6 +94,7 @@ def test_in_the_freeze_a_private_change_does_not_repeat_the_final_state(cup, rea
     assert [changes(tool.follow()) for tool in readers] == [["clarifications"], [], ["submissions", "clarifications"]]
 
 
+@pytest.mark.exhaustive
 def test_a_hidden_scoreboard_keeps_the_feed_open_until_it_is_shown(cup, readers, clock):
     jury, public, _ = readers
     Activity.objects.update(scoreboard_hidden=True)
@@ -107,7 +109,6 @@ def test_a_hidden_scoreboard_keeps_the_feed_open_until_it_is_shown(cup, readers,
     assert len(public.known["judgements"]) == 1
 
 
-@pytest.mark.gate
 def test_a_hidden_scoreboard_tells_nothing_of_a_new_guest(cup):
     cup.activity.scoreboard_hidden = True
     cup.at("running")

@@ -68,7 +68,6 @@ def test_a_change_builds_only_its_own_submission_and_once_for_all_teams(cup, pub
     assert built == [new.id]
 
 
-@pytest.mark.exhaustive
 def test_rejudgings_and_rulings_change_the_current_judgement(cup, public):
     sent = judged_with(cup, DETAILS)
     held = rejudging.begin([sent.id], by="user:1", wanted=rejudging.Wanted(reason="New tests.", aside=True))

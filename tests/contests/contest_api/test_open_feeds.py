@@ -10,8 +10,6 @@ from contests.models import ApiKey
 from tests.support.contest_api import Tool, changes
 from tests.support.live_server import Server
 
-pytestmark = pytest.mark.exhaustive
-
 MORE_THAN_THREADS = 30
 
 
@@ -28,6 +26,7 @@ def read_until(tool, lines, kind):
     return next(event for event in map(tool.take, filter(None, lines)) if event["type"] == kind)
 
 
+@pytest.mark.exhaustive
 def test_open_feeds_get_changes_until_their_key_is_revoked_or_the_server_stops(cup, server):
     cup.at("running")
     team, jury = Tool.of_team(cup.ravens), Tool.with_key(cup.activity)
@@ -55,6 +54,7 @@ def test_open_feeds_get_changes_until_their_key_is_revoked_or_the_server_stops(c
     assert changes(team.follow(), without=("awards", "problems")) == ["judgements"]
 
 
+@pytest.mark.exhaustive
 def test_the_server_sends_the_older_forms_and_nothing_after_the_end_of_updates(cup, server):
     cup.at("results shown")
     cup.publish(winner="Otters")

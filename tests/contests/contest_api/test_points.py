@@ -20,7 +20,6 @@ from tests import factories
 from tests.support.contest_api import Tool, changes
 from tests.support.dropping import archive
 from tests.support.holds import leave_out_trials
-from tests.support.levels import first_in_gate
 from tests.support.reading import texts
 
 DESK = "/admin/contest/cup/"
@@ -79,7 +78,6 @@ def jury(cup):
     return Tool.with_key(cup.activity)
 
 
-@pytest.mark.exhaustive
 def test_verdicts_of_runners_and_by_hand_follow_a_change_of_points(cup, jury):
     give_package()
     judged(cup, cup.otters, "Accepted", 1, most=1)
@@ -92,7 +90,6 @@ def test_verdicts_of_runners_and_by_hand_follow_a_change_of_points(cup, jury):
     assert told(jury) == (10, [10, 5], [10, 5])
 
 
-@pytest.mark.exhaustive
 def test_scores_shrink_with_a_replaced_package(cup, jury):
     give_package(40, 60)
     assert told(jury) == (100, [], [0, 0])
@@ -125,7 +122,6 @@ def test_under_points_and_time_the_contests_points_count(cup, jury):
     assert told(jury) == (500, [500, 0], [500, 0])
 
 
-@pytest.mark.exhaustive
 def test_a_report_in_the_freeze_tells_the_public_no_highest_score(cup, jury, clock):
     """The cup's package has no facts, so only reports tell its highest score."""
     public, team = Tool(cup.activity), Tool.of_team(cup.ravens)
@@ -139,7 +135,7 @@ def test_a_report_in_the_freeze_tells_the_public_no_highest_score(cup, jury, clo
     assert (told(jury)[:2], told(team)[1]) == ((70, [35]), [35])
 
 
-@first_in_gate(("score", "written"), [(10**7 / 3, "3333333.33"), (1234567, "1234567"), (0.004, "0")])
+@pytest.mark.parametrize(("score", "written"), [(10**7 / 3, "3333333.33"), (1234567, "1234567"), (0.004, "0")])
 def test_every_table_and_document_has_the_same_rounded_points(cup, jury, score, written):
     give_package(10**7)
     judged(cup, cup.otters, "Partial", score, most=10**7)

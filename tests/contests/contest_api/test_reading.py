@@ -79,7 +79,6 @@ def test_wrong_logins_and_addresses_get_the_standards_error(cup):
     assert public.get("submissions", team_id="\0") == []
 
 
-@pytest.mark.exhaustive
 def test_the_freeze_hides_results_by_when_they_were_submitted(cup, clock):
     cup.at("running")
     early = cup.sent(cup.otters)
@@ -142,7 +141,6 @@ def test_a_late_submission_appears_just_before_the_end_once_it_counts(cup):
     assert jury.get("submissions")[0]["contest_time"] == "3:59:59.999"
 
 
-@pytest.mark.exhaustive
 def test_only_readers_of_the_scoreboard_learn_who_takes_part(cup):
     cup.at("running")
     Participant.objects.update(affiliation="Hill School", groups=["Year 9"])

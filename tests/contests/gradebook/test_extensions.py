@@ -14,13 +14,11 @@ from contests.schedule.store import change_times
 from contests.standings.late import LatePenalty
 from tests.support.dialogs import filled
 from tests.support.ledger import equal
-from tests.support.levels import first_in_gate
 from tests.support.open_forms import OpenForm
 from tests.support.parts import save_part
 from tests.support.reading import attributes, texts, words
 
 
-@pytest.mark.exhaustive
 def test_a_new_deadline_is_a_date_and_the_parts_own_takes_it_back(course, teacher):
     deadline = database_now().replace(second=0, microsecond=0) + timedelta(days=1)
     save_part(course.activity.rounds.get(), title="Week 1", period=Window(None, deadline), minutes=None)
@@ -57,7 +55,7 @@ def test_a_new_deadline_asks_before_it_lengthens_a_personal_window(course, teach
     assert teacher.post(address, filled(question) | typed).status_code == 302
 
 
-@first_in_gate(
+@pytest.mark.parametrize(
     ("moved_days", "typed", "extra_days"),
     [(2, {}, 5), (-1, {}, 8), (9, {}, 0), (2, {"extensions_stay": False}, 7)],
 )

@@ -42,7 +42,6 @@ def exported(teacher, query="") -> dict[str, dict[str, str]]:
     return {row["Last name"]: row for row in csv.DictReader(io.StringIO(table))}
 
 
-@pytest.mark.exhaustive
 def test_a_grade_outlasts_a_new_submission_and_a_rejudging_until_it_is_taken_back(course, teacher, tmp_path):
     first = course.sent(course.ravens)
     course.judge("Accepted", score=1, most=1)
@@ -224,7 +223,6 @@ def test_the_export_explains_a_deduction_only_where_late_work_gave_the_points(co
     assert rows == [("100", ""), (total, f"Zebra crossing: {percent}% off for work that was 1 day late")]
 
 
-@pytest.mark.exhaustive
 def test_a_problem_that_comes_into_an_excused_week_is_not_counted_in_silence(course, teacher):
     course.activity.rounds.update(title="Week 1")
     week = course.activity.rounds.get()

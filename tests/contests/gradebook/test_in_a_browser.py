@@ -11,10 +11,11 @@ from tests.factories import ParticipantFactory
 from tests.support import browser
 from tests.support.browser import PASSWORD, PHONE
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 LAPTOP = {"width": 1366, "height": 768}
 
 
+@pytest.mark.exhaustive
 def test_a_teacher_adds_weeks_and_grades_a_cell_and_the_pupil_reads_the_note(visit, log_in, shoot, course):
     Round.objects.update(title=ONLY_PART)
     course.ravens.user.set_password(PASSWORD)

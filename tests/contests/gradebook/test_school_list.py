@@ -13,7 +13,6 @@ from contests.models.colleagues import Colleague
 from contests.submissions.erase import erase_participant
 from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
 from tests.support.dialogs import filled
-from tests.support.levels import first_in_gate
 from tests.support.open_forms import OpenForm
 from tests.support.reading import texts, words
 
@@ -101,7 +100,7 @@ def test_a_list_whose_ids_lost_their_zeros_makes_no_second_pupil(course, teacher
     assert "has the Student ID 007" in words(preview(course, teacher, f"{HEADINGS}Ada,Zorn,7,\n"))
 
 
-@first_in_gate(
+@pytest.mark.parametrize(
     ("table", "expected"),
     [
         ("Tom,Late,032,p32@example.org", ("tom.late", "Late", "032", "p32@example.org")),
@@ -151,7 +150,7 @@ def test_the_preview_tells_of_a_second_account_within_the_limit_only(course, tea
     assert "has the login ada7 in Maths" in words(preview(course, logged_in(colleague), LIST))
 
 
-@first_in_gate(
+@pytest.mark.parametrize(
     "line",
     [
         "20231,Ada Zorn,greyottersswim",

@@ -2,8 +2,6 @@
 
 from datetime import UTC, datetime, timedelta
 
-import pytest
-
 from contests.access import Role
 from contests.models import Round
 from contests.schedule.prepare import ONLY_PART
@@ -11,7 +9,6 @@ from tests.support.dialogs import filled
 from tests.support.reading import attributes, texts, words
 
 
-@pytest.mark.exhaustive
 def test_each_week_comes_with_its_name_and_dates_and_is_a_heading_with_its_problems(course, teacher):
     Round.objects.update(title=ONLY_PART)
     address = f"/admin/contests/activity/{course.activity.id}/add-week/"

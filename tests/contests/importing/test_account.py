@@ -121,7 +121,6 @@ def test_the_property_is_tried_on_every_format(tmp_path):
     assert {format_of(write_files(tmp_path / str(at) / "sum", one[0])) for at, one in enumerate(PROBLEMS.values())} == set(Format)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("problem", [*PROBLEMS.values(), (OWN, "tests/1a.out", "config.yml", yaml_key)], ids=[*PROBLEMS, "own"])
 @pytest.mark.parametrize("seeds", [range(2), pytest.param(range(2, 20), marks=pytest.mark.exhaustive)], ids=["few", "many"])
 def test_nothing_that_could_decide_a_verdict_is_passed_over_in_silence(tmp_path, problem, seeds):

@@ -20,7 +20,6 @@ from contests.problems import packages as problem_packages
 from judging.models import Problem, StoredFile
 from tests import factories
 from tests.factories import ActivityFactory, UserFactory
-from tests.support.levels import first_in_gate
 from tests.support.operators import client
 from tests.support.reading import attributes, words
 
@@ -116,7 +115,6 @@ def test_a_past_start_opens_later_parts_only_after_a_yes_to_all(client, contest)
     assert Activity.objects.get().opens_at < now
 
 
-@pytest.mark.exhaustive
 def test_the_preview_names_a_problem_that_was_edited_on_the_site(client, contest):
     client.post(address(contest), {"kept": choose(client, contest, zipped()).context["form"]["kept"].value()})
     assert "edited on this site" not in words(choose(client, contest, zipped()))
@@ -171,7 +169,6 @@ def test_a_problem_that_is_refused_at_the_end_leaves_the_contest_as_it_was(clien
     assert not Participant.objects.exists()
 
 
-@pytest.mark.exhaustive
 def test_a_team_without_an_account_is_found_again_with_all_its_groups(client, contest):
     for _ in range(2):
         shown = choose(client, contest, zipped(accounts=None))
@@ -219,7 +216,7 @@ def test_a_start_that_is_over_leaves_the_contest_s_own(client, contest):
     assert (contest.opens_at, contest.closes_at) == (before, before + timedelta(hours=5))
 
 
-@first_in_gate(
+@pytest.mark.parametrize(
     ("changed", "refusal"),
     [
         ({"contest": None}, "It has no contest.json or contest.yaml."),
@@ -249,7 +246,7 @@ def test_what_is_wrong_is_said_and_nothing_is_saved(client, contest, changed, re
     assert StoredFile.objects.exists() is (refusal == ""), "what is refused may hold passwords, and is not kept"
 
 
-@first_in_gate(
+@pytest.mark.parametrize(
     "changed",
     [
         {"contest": CONTEST | {"name": "Final\x00 \ud800"}},
@@ -323,7 +320,7 @@ def imported(client, contest, files):
     return words(shown)
 
 
-@first_in_gate(
+@pytest.mark.parametrize(
     "files",
     [SUM, SUM | {".timelimit": "1"}, {"package.zip": archive_of(SUM)}, SUM | {"attachments/a.zip": archive_of({"tool.py": "1"})}],
     ids=["no limit", "own limit", "zipped", "attachment"],

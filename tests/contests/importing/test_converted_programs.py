@@ -8,7 +8,7 @@ from runners.agent.programs.compilation import main_class
 from tests.support.converted_problems import result
 from tests.support.foreign_problems import ADD, cms, converted, dmoj, tps
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 
 FULL, NOTHING = "Accepted, 100 of 100", "Wrong answer, 0 of 100"
 JAVA_GRADER = """// This class reads the input.
@@ -69,6 +69,7 @@ def judged(runner, folder, files, *sources, name="a.py"):
     return [result(runner.judge(package, source, name)) for source in sources]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.languages("java")
 @pytest.mark.parametrize(
     ("source", "name", "expected"), [(JAVA_CHEAT, "total.java", NOTHING), (JAVA_WITH_TEST, "Main.java", FULL)], ids=["wrong", "right"]
@@ -77,6 +78,7 @@ def test_the_java_grader_starts_and_not_the_teams_main(runner, tmp_path, source,
     assert judged(runner, tmp_path, cms() | ONE_TEST | {"sol/grader.java": JAVA_GRADER}, source, name=name) == [expected]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "ending", ["py", pytest.param("c", marks=pytest.mark.languages("c")), pytest.param("java", marks=pytest.mark.languages("java"))]
 )
@@ -86,6 +88,7 @@ def test_the_standard_streams_are_not_part_of_a_dialogue_over_pipes(runner, tmp_
     assert judged(runner, tmp_path, files, TALKATIVE[ending], name=f"total.{ending}") == [FULL]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("user_io", ["", "user_io: std_io"])
 def test_a_stub_can_talk_over_the_standard_streams(runner, tmp_path, user_io):
     files = cms(user_io) | {
@@ -96,6 +99,7 @@ def test_a_stub_can_talk_over_the_standard_streams(runner, tmp_path, user_io):
     assert judged(runner, tmp_path, files, "def add(a, b): return a + b") == [FULL]
 
 
+@pytest.mark.exhaustive
 def test_a_stub_reads_until_the_manager_closes_its_pipe(runner, tmp_path):
     late = "import time\ntime.sleep(0.3)\n"  # The end must not come before the manager has opened the pipe.
     files = {"check/manager.py": late + MANAGER.format(then="said.close()"), "sol/stub.py": STUBS["py"].replace("readline", "read")}
@@ -103,16 +107,19 @@ def test_a_stub_reads_until_the_manager_closes_its_pipe(runner, tmp_path):
     assert judged(runner, tmp_path, cms() | ONE_TEST | files, "def add(a, b): return a + b") == [FULL]
 
 
+@pytest.mark.exhaustive
 def test_a_program_gets_all_that_the_manager_wrote_before_it_ended(runner, tmp_path):
     manager = "from sys import argv\nopen(argv[2], 'w').write('x' * 100_000)\nprint(1)"
 
     assert judged(runner, tmp_path, cms() | ONE_TEST | {"check/manager.py": manager}, "assert len(input()) == 100_000") == [FULL]
 
 
+@pytest.mark.exhaustive
 def test_a_manager_that_opens_no_pipe_still_decides(runner, tmp_path):
     assert judged(runner, tmp_path, cms() | ONE_TEST | {"check/manager.py": "print(0)"}, "input()") == [NOTHING]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.languages("cpp")
 @pytest.mark.parametrize("is_export", [False, True])
 def test_the_checker_of_tps_judges_what_the_manager_printed(runner, tmp_path, is_export):
@@ -126,6 +133,7 @@ def test_the_checker_of_tps_judges_what_the_manager_printed(runner, tmp_path, is
     assert judged(runner, tmp_path, files, TALKATIVE["py"], "def add(a, b): return 1") == [FULL, NOTHING]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("name", "interactor"),
     [
@@ -146,6 +154,7 @@ def test_an_interactor_of_dmoj_does_not_have_to_flush(runner, tmp_path, name, in
     assert judged(runner, tmp_path, dmoj(f"interactive: {{files: {name}}}") | {name: interactor}, ADD) == [FULL]
 
 
+@pytest.mark.exhaustive
 def test_a_program_reads_until_an_interactor_closes_its_output(runner, tmp_path):
     interactor = """import os, sys
 os.write(1, open(sys.argv[1], 'rb').read())
@@ -157,6 +166,7 @@ sys.exit(int(input()) != int(open(sys.argv[2]).read()))"""
     ) == [FULL]
 
 
+@pytest.mark.exhaustive
 def test_a_namesake_in_a_package_does_not_replace_the_java_starter():
     with_main = b"\x00\x04main\x00\x16([Ljava/lang/String;)V"
 

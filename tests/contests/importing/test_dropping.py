@@ -78,7 +78,7 @@ REFUSED = {
 }
 
 
-@first_in_gate("kind", SHOWN)
+@pytest.mark.parametrize("kind", SHOWN)
 def test_a_problem_is_taken_as_people_have_it(client, contest, kind):
     files, shown = SHOWN[kind]
 
@@ -86,7 +86,7 @@ def test_a_problem_is_taken_as_people_have_it(client, contest, kind):
     assert len(letters()) == 1
 
 
-@first_in_gate("kind", REFUSED)
+@pytest.mark.parametrize("kind", REFUSED)
 def test_a_refusal_names_its_cause(client, contest, kind):
     files, cause = REFUSED[kind]
 

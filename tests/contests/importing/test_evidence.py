@@ -9,7 +9,6 @@ from runners.agent.packages.icpc.package import read_package
 from tests.support.converted_problems import result
 from tests.support.dropping import under
 from tests.support.foreign_problems import ADD, cms, converted, pairs, polygon, tps, write_files
-from tests.support.levels import first_in_gate
 from tests.support.recipes import RIME
 
 pytestmark = pytest.mark.quick
@@ -131,7 +130,6 @@ def test_a_solution_that_imports_its_helpers_is_no_driver(tmp_path):
     assert not (package.root / "include").exists()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.box
 def test_the_driver_of_a_course_becomes_the_grader(runner, tmp_path):
     package, notes = converted(tmp_path, SUM | DRIVER)
@@ -210,7 +208,7 @@ REPORTING = 'cell() {\n    grep "$2" "$1"\n}\nfor name in a b; do cell logs/$nam
 
 
 @pytest.mark.gate
-@first_in_gate(
+@pytest.mark.parametrize(
     ("name", "text", "warns"),
     [
         ("table.sh", f'{REPORTING}cell "$@"', True),
@@ -227,7 +225,7 @@ REPORTING = 'cell() {\n    grep "$2" "$1"\n}\nfor name in a b; do cell logs/$nam
         ("more.7z", b"7z\0abc", True),
     ],
 )
-@first_in_gate("problem", [cms(), tps(), polygon(), RIME], ids=list("ctpr"))
+@pytest.mark.parametrize("problem", [cms(), tps(), polygon(), RIME], ids=list("ctpr"))
 def test_beside_settings_a_helper_gets_no_warning(tmp_path, problem, name, text, warns):
     found = warnings(tmp_path, problem | {name: text})
 

@@ -10,7 +10,7 @@ from tests.support.converted_problems import result
 from tests.support.foreign_problems import ADD, NEAR, SMALL_ONLY, cms, converted, polygon, write_files
 from tests.support.other_systems import boca, fps, hydro, uoj
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 
 EQUAL = "import os, sys\nif open(sys.argv[2]).read() != open(sys.argv[3]).read():\n    {}\nprint('ok', file=sys.stderr)\n"
 ASSERTS, ABORTS = EQUAL.format("assert False"), EQUAL.format("os.abort()")
@@ -49,6 +49,7 @@ def test_elsewhere_a_failure_gives_no_verdict(runner, tmp_path, files):
         runner.judge(converted(tmp_path, files)[0], SMALL_ONLY)
 
 
+@pytest.mark.exhaustive
 def test_an_array_of_three_is_not_a_third_argument(runner, tmp_path):
     checker = (
         "import sys\nn = [0] * 4\nn[3] = sum(map(int, open(sys.argv[1]).read().split()))\nassert n[3] == int(open(sys.argv[2]).read())"
@@ -58,6 +59,7 @@ def test_an_array_of_three_is_not_a_third_argument(runner, tmp_path):
     assert [runner.judge(package, source).score for source in (ADD, "print('no idea')")] == [1, 0]
 
 
+@pytest.mark.exhaustive
 def test_a_boca_script_that_is_more_lenient_than_diff_is_run(runner, tmp_path):
     script = '#!/bin/bash\ndiff -q -i "$1" "$2" >/dev/null\nif [ "$?" == "0" ]; then\n  exit 4\nfi\nexit 6\n'
     package, _ = converted(tmp_path, boca() | {"compare/cpp": script} | {f"output/A_{at}": "Yes\n" for at in (1, 2, 3)})
@@ -65,11 +67,13 @@ def test_a_boca_script_that_is_more_lenient_than_diff_is_run(runner, tmp_path):
     assert [runner.judge(package, f"print('{word}')").score for word in ("YES", "No")] == [1, 0]
 
 
+@pytest.mark.exhaustive
 def test_a_boca_link_is_refused(tmp_path):
     with pytest.raises(Invalid, match=r"input/big\.link names a file on BOCA's judging machine"):
         converted(tmp_path, boca() | {"input/big.link": "/data/big.in", "output/big.link": "/data/big.out"})
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("checker", "found"),
     [

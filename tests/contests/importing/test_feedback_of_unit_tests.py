@@ -16,7 +16,7 @@ from tests.support.tasks import run_tasks
 from tests.support.tokens import program_of
 from tests.support.unit_test_class import PROBLEMS, course  # noqa: F401
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 
 TESTS = """from taxi import fare
 from rates import BASE
@@ -69,6 +69,7 @@ def from_api(school):
     return answer.json()
 
 
+@pytest.mark.exhaustive
 def test_a_pupil_finds_her_mistake(add):
     school = add()
     form = words(school.team.get("/contests/course/problems/A"))
@@ -98,6 +99,7 @@ def test_a_pupil_finds_her_mistake(add):
     assert "Your rates.py is not used" in school.page()
 
 
+@pytest.mark.exhaustive
 def test_a_package_that_does_not_ask_is_judged_and_shown_as_before(add):
     school = add(compiles_first=None, shows_printed=None)
 
@@ -106,6 +108,7 @@ def test_a_package_that_does_not_ask_is_judged_and_shown_as_before(add):
     assert "Printed:" not in school.page()
 
 
+@pytest.mark.exhaustive
 def test_the_form_asks_for_each_file_and_a_package_of_0_9_0_still_compiles_each(add):
     school = add(files=("taxi.py", "bus.py"), compiles_first=True)
 
@@ -121,6 +124,7 @@ def test_the_form_asks_for_each_file_and_a_package_of_0_9_0_still_compiles_each(
     assert 'bus.py", line 1' in school.page()
 
 
+@pytest.mark.exhaustive
 def test_a_hidden_test_shows_only_its_points(add):
     school = add(hidden=["test_taxi.py::test_secret_seventy"])
 

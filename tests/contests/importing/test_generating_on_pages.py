@@ -32,7 +32,7 @@ from tests.support.reading import elements, words
 from tests.support.standard_packages import GENERATED, full, standard
 from tests.support.tasks import run_tasks
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
+pytestmark = pytest.mark.django_db(transaction=True)
 PAGE = "/admin/contest/cup/problems/"
 FAILURE = Report(infrastructure_failure=True, unjudgeable=True, failure_reason="gen.py does not compile.\n<b>line 1</b>")
 
@@ -95,6 +95,7 @@ def shown(client):
     return words(client.get(PAGE))
 
 
+@pytest.mark.exhaustive
 def test_the_director_sees_each_step_and_the_tests_are_generated_once(client, contest, problem):
     assert not isinstance(queue.claim(judge().id), queue.ClaimedJob)
     assert "waits for a runner" in shown(client)
@@ -118,6 +119,7 @@ def test_the_director_sees_each_step_and_the_tests_are_generated_once(client, co
     equal()
 
 
+@pytest.mark.exhaustive
 def test_a_problem_is_not_ready_between_its_tests_and_their_trial(client, problem, monkeypatch):
     monkeypatch.setattr("contests.problems.trials.prove", lambda *_, **__: None)
     generate()
@@ -127,6 +129,7 @@ def test_a_problem_is_not_ready_between_its_tests_and_their_trial(client, proble
     assert "1, not tried" in shown(client)
 
 
+@pytest.mark.exhaustive
 def test_submissions_wait_for_the_tests_and_keep_their_order(contest, problem):
     Activity.objects.update(opens_at=timezone.now() - timedelta(hours=1))
     first, second, runner = send(problem), send(problem), judge()
@@ -142,6 +145,7 @@ def test_submissions_wait_for_the_tests_and_keep_their_order(contest, problem):
     equal()
 
 
+@pytest.mark.exhaustive
 def test_a_rejudging_waits_for_the_tests_so_that_its_results_stay_on_hold(client, contest):
     drop(client, contest, sum=full() | {"tests/03.a": "901\n"})
     problem, runner = Assignment.objects.get(), judge()
@@ -158,6 +162,7 @@ def test_a_rejudging_waits_for_the_tests_so_that_its_results_stay_on_hold(client
     assert (job.id, job.version) == (RejudgingItem.objects.get(rejudging=batch).job, present_version(problem).id)
 
 
+@pytest.mark.exhaustive
 def test_a_failure_shows_its_message_and_can_be_tried_again(client, problem):
     failed = factories.claimed(capable())
     report(failed, FAILURE)
@@ -175,6 +180,7 @@ def test_a_failure_shows_its_message_and_can_be_tried_again(client, problem):
     assert last_answer(problem) == "900\n"
 
 
+@pytest.mark.exhaustive
 def test_rejudging_the_failed_job_tries_again_too(problem):
     failed = factories.claimed(capable())
     report(failed, FAILURE)
@@ -187,6 +193,7 @@ def test_rejudging_the_failed_job_tries_again_too(problem):
     assert last_answer(problem) == "900\n"
 
 
+@pytest.mark.exhaustive
 def test_a_stale_or_repeated_report_makes_no_second_or_wrong_version(problem):
     stale = factories.claimed(capable())
     attach(stale, GENERATED | {"3.ans": "stale\n"})
@@ -204,7 +211,6 @@ def test_a_stale_or_repeated_report_makes_no_second_or_wrong_version(problem):
     assert (last_answer(problem), ProblemVersion.objects.count()) == ("900\n", 2)
 
 
-@pytest.mark.gate
 def test_a_result_with_other_files_is_a_failure(client, problem):
     finish(factories.claimed(capable()), GENERATED | {"output_validator/check.py": "exit(0)"})
     run_tasks()
@@ -213,6 +219,7 @@ def test_a_result_with_other_files_is_a_failure(client, problem):
     assert ProblemVersion.objects.count() == 1
 
 
+@pytest.mark.exhaustive
 def test_a_package_that_came_meanwhile_stays_and_judges_what_waited(client, contest, problem):
     sent = send(problem)
     finish(factories.claimed(capable()))
@@ -225,6 +232,7 @@ def test_a_package_that_came_meanwhile_stays_and_judges_what_waited(client, cont
     assert factories.claimed(judge()).row.submission == sent.submission
 
 
+@pytest.mark.exhaustive
 def test_the_job_of_a_removed_problem_is_cancelled_and_sent_again_if_it_returns(problem):
     job = factories.claimed(capable())
 
@@ -238,6 +246,7 @@ def test_the_job_of_a_removed_problem_is_cancelled_and_sent_again_if_it_returns(
     assert last_answer(again) == "900\n"
 
 
+@pytest.mark.exhaustive
 def test_the_job_follows_a_retag_and_serves_a_copy_of_the_pinned_problem(contest, problem):
     routing.pin(problem.id, present_version(problem))
     routing.retag_activity(contest.id, pools=["hall"])
@@ -254,6 +263,7 @@ def test_the_job_follows_a_retag_and_serves_a_copy_of_the_pinned_problem(contest
     assert Job.objects.count() == 1
 
 
+@pytest.mark.exhaustive
 def test_a_contest_package_brings_a_standard_package_and_pruning_spares_its_result(client, contest):
     address = reverse("admin:contests_activity_import_package", args=[contest.id])
     files = {"contest.yaml": "name: Cup\nduration: 5:00:00\n", "problems.yaml": "- {id: sum, label: A}\n"} | under("sum", standard())

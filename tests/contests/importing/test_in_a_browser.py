@@ -13,7 +13,7 @@ from tests.support.browser import LAPTOP, PHONE
 from tests.support.dropping import archive, finish_import, problem, under
 from tests.system.browser.asking import told
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 TESTS = {f"{number}.{ending}": f"{number}{ending}\n" for number in (1, 2, 3) for ending in ("in", "out")}
 TWO_READINGS = under("jury/tree", TESTS) | under("public/tree", {"1.in": TESTS["1.in"], "1.out": TESTS["1.out"]})
 WORKING_FOLDER = under("gate/data", TESTS) | {"gate/gate_easy.zip": archive(problem("Gate") | {"data/secret/1.in": "2 1\n"})}
@@ -23,6 +23,7 @@ def zipped(name, files):
     return {"name": name, "mimeType": "application/zip", "buffer": archive(files)}
 
 
+@pytest.mark.exhaustive
 def test_a_guess_and_a_contest_package_are_confirmed_on_a_phone(visit, log_in, shoot):
     ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
     page = visit(PHONE)
@@ -57,6 +58,7 @@ def test_a_guess_and_a_contest_package_are_confirmed_on_a_phone(visit, log_in, s
     assert set(Assignment.objects.values_list("problem__title", flat=True)) == {"Oak", "Gate", "tree", "Elm"}
 
 
+@pytest.mark.exhaustive
 def test_a_refresh_that_arrives_during_a_click_does_not_lose_it(visit, log_in):
     ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
     page = visit()
@@ -79,6 +81,7 @@ def test_a_refresh_that_arrives_during_a_click_does_not_lose_it(visit, log_in):
     page.get_by_role("button", name="Cancel the import").wait_for(state="detached")
 
 
+@pytest.mark.exhaustive
 def test_a_phone_shows_all_of_a_pupils_line(visit, log_in):
     KINDS["class"].create_options(ActivityFactory(slug="cup"))
     page = visit(PHONE)
@@ -91,6 +94,7 @@ def test_a_phone_shows_all_of_a_pupils_line(visit, log_in):
     assert page.get_by_role("region", name="Pupils to add").evaluate("list => list.scrollWidth <= list.clientWidth")
 
 
+@pytest.mark.exhaustive
 def test_a_drop_that_does_not_arrive_is_shown_as_an_error(visit, log_in, shoot):
     ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
     page = visit(PHONE, refused="ERR_FAILED")
@@ -104,6 +108,7 @@ def test_a_drop_that_does_not_arrive_is_shown_as_an_error(visit, log_in, shoot):
     shoot(page, "drop-failed")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("screen", [PHONE, LAPTOP], ids=["phone", "laptop"])
 def test_a_teacher_says_what_each_file_of_her_unit_tests_is(visit, log_in, shoot, screen):
     ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
@@ -130,6 +135,7 @@ def test_a_teacher_says_what_each_file_of_her_unit_tests_is(visit, log_in, shoot
         assert page.locator("table.az-rows").evaluate("table => getComputedStyle(table).display") == "table"
 
 
+@pytest.mark.exhaustive
 def test_a_course_with_more_rows_than_a_form_can_send_is_answered(visit, log_in):
     ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
     page = visit(LAPTOP)

@@ -11,7 +11,7 @@ from runners.agent.engines.verify import verify
 from runners.agent.sandbox import BoxSettings
 from tests.support.foreign_problems import ADD, CMS_CHECKER, SMALL_ONLY, cms, converted, dmoj, domjudge, polygon, tps, write_files
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 
 OFF_BY_ONE = "print(sum(map(int, input().split())) + 1)"
 ACCEPTED, WRONG = "Accepted, 1 of 1", "Wrong answer, 0 of 1"
@@ -64,6 +64,7 @@ def test_the_checker_judges_what_the_interactor_wrote(judge):
     assert judge(files, ADD, "print(999)") == [ACCEPTED, WRONG]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("judging", "message", "code", "result"),
     [
@@ -95,6 +96,7 @@ def test_a_group_counts_only_if_those_it_depends_on_pass(judge):
     assert judge(polygon(tests=tests, groups=groups), ADD, SMALL_ONLY) == [FULL, "Partial, 10 of 100"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.languages("cpp")
 def test_a_cms_grader_is_linked_and_a_subtask_gets_its_worst_share(judge):
     grader = """#include <cstdio>
@@ -114,6 +116,7 @@ def test_a_python_program_reads_and_writes_the_named_files(judge):
     assert judge(cms(""), source) == [FULL]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("reads", "writes"), [(1, 2), (2, 1)])
 def test_a_stub_talks_to_the_cms_manager(judge, reads, writes):
     pipes = f"from sys import argv\nheard, said = open(argv[{reads}]), open(argv[{writes}], 'w', 1)\n"
@@ -168,6 +171,7 @@ class Grader(InteractiveGrader):
     assert judge(dmoj("custom_judge: g.py") | {"g.py": grader}, ADD, SMALL_ONLY) == [FULL, "Partial, 10 of 100"]
 
 
+@pytest.mark.exhaustive
 def test_a_testlib_checker_that_was_patched_for_cms_rejects(judge):
     right, wrong, failed = judge(polygon() | {"files/check.py": CMS_CHECKER}, ADD, OFF_BY_ONE, "print(-1)")
 

@@ -6,7 +6,7 @@ from tests.support.converted_problems import result
 from tests.support.foreign_problems import ADD, SMALL_ONLY, converted, pairs
 from tests.support.other_systems import boca, fps, hydro, hydro_subtasks, sinol, uoj
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 
 FULL, NOTHING = "Accepted, 100 of 100", "Wrong answer, 0 of 100"
 LARGE_ONLY = "total = sum(map(int, input().split()))\nprint(total if total != 50 else 0)"
@@ -47,6 +47,7 @@ def test_subtasks_dependencies_and_built_in_checkers_give_the_original_points(ru
     assert runner.judge(package, source).score == points
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("kind", "program", "near"),
     [
@@ -65,6 +66,7 @@ def test_each_checker_type_of_hydro_is_called_in_its_own_way(runner, tmp_path, k
     assert results(runner, tmp_path, files, ADD, ONE_LESS) == [FULL, near]
 
 
+@pytest.mark.exhaustive
 def test_a_test_that_two_subtasks_share_is_run_under_the_limits_of_each(runner, tmp_path):
     case = "cases: [{input: 1.in, output: 1.out}]"
     files = hydro(f"subtasks: [{{score: 30, memory: 256m, {case}}}, {{score: 70, memory: 32m, {case}}}]")
@@ -78,6 +80,7 @@ def test_a_sinol_checker_gives_a_percentage_that_is_rounded_up(runner, tmp_path)
     assert results(runner, tmp_path, sinol() | {"prog/addchk.py": program}, ONE_LESS, "print(0)") == ["Partial, 34 of 100", NOTHING]
 
 
+@pytest.mark.exhaustive
 def test_a_sinol_interactor_talks_over_the_descriptors_that_it_is_given(runner, tmp_path):
     program = (
         "from sys import argv\na, b = map(int, input().split())\nwith open(int(argv[3]), 'w') as said: print(a, b, file=said)\n"
@@ -88,6 +91,7 @@ def test_a_sinol_interactor_talks_over_the_descriptors_that_it_is_given(runner, 
     assert results(runner, tmp_path, sinol() | {"prog/addsoc.py": program}, reads_to_the_end) == ["Partial, 30 of 100"]
 
 
+@pytest.mark.exhaustive
 def test_a_sinol_solution_imports_the_library_and_must_earn_its_expected_points(runner, tmp_path):
     config = "extra_execution_files: {py: [addlib.py]}\nsinol_expected_scores: {addb1.py: {points: 50}}"
     source = "import addlib\nprint(sum(addlib.numbers) % 100)"
@@ -103,6 +107,7 @@ def test_a_boca_compare_script_of_the_jury_is_run(runner, tmp_path):
     assert results(runner, tmp_path, boca() | {"compare/cpp": script}, ONE_LESS, "print(0)") == ["Accepted, 1 of 1", "Wrong answer, 0 of 1"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "program",
     [checker("argv[3]", "argv[2]", "sys.exit(miss > 1)"), checker("argv[2]", "argv[2]", "sys.exit(open(argv[2]).read() == '0\\n')")],
@@ -113,6 +118,7 @@ def test_an_fps_checker_judges_the_teams_output_whichever_system_it_is_from(runn
     assert results(runner, tmp_path, files, ONE_LESS, "print(0)") == ["Accepted, 1 of 1", "Wrong answer, 0 of 1"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.languages("cpp")
 def test_a_uoj_checker_needs_no_testlib_and_its_part_counts_only_in_a_subtask_of_the_type_min(runner, tmp_path):
     program = """#include "testlib.h"
@@ -129,6 +135,7 @@ def test_a_uoj_checker_needs_no_testlib_and_its_part_counts_only_in_a_subtask_of
     assert found == [FULL, "Partial, 38 of 100", NOTHING, NOTHING]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.languages("c")
 def test_a_uoj_implementer_is_compiled_with_the_submission_and_prints_the_token(runner, tmp_path):
     implementer = '#include <stdio.h>\nint add(int, int);\nint main() { int a, b; scanf("%d %d", &a, &b); printf("k3y\\n%d", add(a, b)); }'
@@ -141,6 +148,7 @@ def test_a_uoj_implementer_is_compiled_with_the_submission_and_prints_the_token(
     assert results(runner, tmp_path, files, "int add(int a, int b) { return a + b; }", cheat, name="a.c") == [FULL, NOTHING]
 
 
+@pytest.mark.exhaustive
 def test_a_uoj_interactor_reads_the_program_as_its_output_file(runner, tmp_path):
     program = (
         "import sys\nprint(open(sys.argv[1]).read(), end='', flush=True)\n"

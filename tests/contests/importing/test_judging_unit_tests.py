@@ -19,12 +19,13 @@ from tests.support.unit_test_class import PROBLEMS, course  # noqa: F401
 
 # ruff: noqa: F811
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 
 PAGE = (PROJECT / "docs/contest/problems/unit-tests.md").read_text()
 TESTS, MODEL, MESSAGE = re.findall(r"```\w+\n(.*?)```", PAGE, re.DOTALL)
 
 
+@pytest.mark.exhaustive
 def test_a_lone_file_of_tests_gives_points_and_is_ready_after_a_full_solution(course):
     assert "choose Try a solution" in course.drop_files({"test_leap.py": TESTS})
     assert "The tests use is_leap" in words(course.team.get("/contests/course/problems/A"))
@@ -47,6 +48,7 @@ def test_a_lone_file_of_tests_gives_points_and_is_ready_after_a_full_solution(co
     assert "fake a pass" in words(course.jury.get(f"{PROBLEMS}A/"))
 
 
+@pytest.mark.exhaustive
 def test_tests_that_fail_the_model_are_named_and_an_exam_hides_them(course):
     more = "seen = []\ndef test_a(): seen.append(1)\ndef test_b(): assert seen\ndef test_c(): assert seen"
 
@@ -61,6 +63,7 @@ def test_tests_that_fail_the_model_are_named_and_an_exam_hides_them(course):
     assert "test_b" not in course.page()
 
 
+@pytest.mark.exhaustive
 def test_a_zip_with_corrected_tests_replaces_the_problem(course):
     course.drop_files({"test_leap.py": TESTS.replace("2024", "2025")})
 
@@ -72,6 +75,7 @@ def test_a_zip_with_corrected_tests_replaces_the_problem(course):
     assert course.outcome() == "Accepted"
 
 
+@pytest.mark.exhaustive
 def test_a_project_of_three_files_goes_from_its_question_to_a_pupils_points(course):
     project = {"leap.py": "from rules import is_leap", "rules.py": MODEL, "answer.txt": "366"}
     tests = {"test_leap.py": TESTS, "test_hidden.py": "def test_days():\n    assert open('answer.txt').read() == '366'\n"}
@@ -93,6 +97,7 @@ def test_a_project_of_three_files_goes_from_its_question_to_a_pupils_points(cour
     assert "test_days" not in course.page()
 
 
+@pytest.mark.exhaustive
 def test_a_lacking_library_gives_no_verdict(course):
     files = {"test_leap.py": f"import almanac\n{TESTS}".encode(), "leap.py": MODEL.encode()}
     drop_from_page(course.jury, course.contest, files)
@@ -105,6 +110,7 @@ def test_a_lacking_library_gives_no_verdict(course):
     assert not Job.objects.filter(state="completed").exists()
 
 
+@pytest.mark.exhaustive
 def test_a_syntax_error_costs_only_the_tests_of_its_file(course):
     files = {"test_leap.py": TESTS, "test_bus.py": "import bus\ndef test_fare(): assert bus.fare == 2", "bus.py": "fare = ???"}
     drop_from_page(course.jury, course.contest, {name: text.encode() for name, text in files.items()})
@@ -121,6 +127,7 @@ def test_a_syntax_error_costs_only_the_tests_of_its_file(course):
     assert 'File "bus.py", line 1 fare = ??? ^ SyntaxError' in course.page()
 
 
+@pytest.mark.exhaustive
 def test_a_model_that_cannot_be_imported_does_not_blame_the_order_of_the_tests(course):
     problems = course.drop_files({"test_leap.py": TESTS, "leap.py": MODEL.replace("is_leap", "leap")})
 

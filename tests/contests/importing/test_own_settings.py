@@ -100,7 +100,6 @@ def rules_of(contest):
     return contest.opens_at, contest.closes_at, contest.scoring, settings, contest.options.time_factors, parts, problems
 
 
-@pytest.mark.exhaustive
 def test_a_class_has_the_same_rules_after_export_and_import(db):
     school = Course()
     source = with_two_weeks(school)

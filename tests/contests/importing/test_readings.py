@@ -13,7 +13,6 @@ from contests.importing.problems.finding import Search
 from contests.importing.problems.summaries import Summary, summary_of
 from tests.support.dropping import archive, problem, under
 from tests.support.foreign_problems import polygon, write_files
-from tests.support.levels import first_in_gate
 from tests.support.other_systems import hydro
 from tests.support.repositories import PDF, numbered, rime, themis
 
@@ -174,14 +173,14 @@ GUESSED = {
 }
 
 
-@first_in_gate("kind", CERTAIN)
+@pytest.mark.parametrize("kind", CERTAIN)
 def test_one_clear_reading_needs_no_question(kind):
     files, expected = CERTAIN[kind]
 
     assert reading(files)[0] == expected
 
 
-@first_in_gate("kind", GUESSED)
+@pytest.mark.parametrize("kind", GUESSED)
 def test_a_guess_has_a_doubt_and_the_likelier_reading_is_ticked(kind):
     files, expected = GUESSED[kind]
 

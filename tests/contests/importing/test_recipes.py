@@ -14,8 +14,6 @@ from tests.support.dropping import archive
 from tests.support.foreign_problems import ADD, SMALL_ONLY, converted
 from tests.support.recipes import CMS, LISTED_TPS, RECIPES_OF, RIME, TPS
 
-pytestmark = pytest.mark.exhaustive
-
 
 def inputs_of(root):
     return {path.read_text() for path in root.glob("data/**/*.in")}
@@ -32,6 +30,7 @@ def test_a_recipe_becomes_a_plan_that_older_runners_do_not_get(tmp_path, files):
     assert "warning" not in notes
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize("files", RECIPES_OF.values(), ids=RECIPES_OF)
 def test_the_generated_problem_gives_the_expected_points(runner, tmp_path, files):
@@ -45,6 +44,7 @@ def test_the_generated_problem_gives_the_expected_points(runner, tmp_path, files
     assert runner.judge(package, SMALL_ONLY).score == 30
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.languages("cpp")
 def test_programs_in_cpp_get_their_headers_and_the_solution_its_grader(runner, tmp_path):
@@ -65,6 +65,7 @@ def test_programs_in_cpp_get_their_headers_and_the_solution_its_grader(runner, t
     assert {path.read_text() for path in root.glob("data/**/*.ans")} == {"OK 3\n", "OK 50\n", "OK 900\n"}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_validator_that_rejects_an_input_gives_a_warning(runner, tmp_path):
     validator = "import sys\nassert sys.argv[2] == '1' and len(open(sys.argv[1]).read()) < 7"
@@ -73,6 +74,7 @@ def test_a_validator_that_rejects_an_input_gives_a_warning(runner, tmp_path):
     assert "warning: Test 3: the generator (gen/generator.py 400 500) made an input on which the validator gen/validator.py ended" in notes
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_another_correct_solution_replaces_a_model_solution_that_does_not_compile(runner, tmp_path):
     root, notes = generate(runner, tmp_path, RIME | {"right/main.py": "def broken(", "a_partial/main.py": ADD})
@@ -81,6 +83,7 @@ def test_another_correct_solution_replaces_a_model_solution_that_does_not_compil
     assert (root / "data/secret/2-all/large_1.ans").read_text() == "900\n"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_as_in_rime_a_generator_overwrites_an_earlier_test_of_the_same_name(runner, tmp_path):
     kept = {"tests/small_1.in": "7 7\n", "tests/small_1.diff": "14\n", "tests/large_1.in": "8 8\n"}
@@ -93,6 +96,7 @@ def test_as_in_rime_a_generator_overwrites_an_earlier_test_of_the_same_name(runn
     assert "a generator has replaced earlier tests of the same name: large_1 and small_1." in notes
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_generated_sample_of_rime_is_named_as_secret(runner, tmp_path):
     generator = f"{RIME['tests/gen.py3']}\nopen('01_sample.in', 'w').write('5 6\\n')"

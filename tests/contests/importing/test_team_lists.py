@@ -10,7 +10,6 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 
 from contests.models import Participant
 from tests.factories import ActivityFactory, ParticipantFactory
-from tests.support.levels import first_in_gate
 from tests.support.operators import client
 from tests.support.reading import elements, words
 
@@ -62,7 +61,7 @@ FORMS = {
 }
 
 
-@first_in_gate("name", FORMS)
+@pytest.mark.parametrize("name", FORMS)
 def test_every_form_gives_the_same_team(client, contest, name):
     confirm(client, choose(client, contest, {name: FORMS[name]}))
 
@@ -121,7 +120,7 @@ REFUSED = {
 }
 
 
-@first_in_gate("name", REFUSED)
+@pytest.mark.parametrize("name", REFUSED)
 def test_a_refusal_names_its_cause(client, contest, name):
     shown = choose(client, contest, {name: REFUSED[name][0]})
     confirm(client, shown)

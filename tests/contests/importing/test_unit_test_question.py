@@ -30,7 +30,7 @@ from tests.support.unit_test_drops import (
     TESTS,
 )
 
-pytestmark = [pytest.mark.django_db, pytest.mark.exhaustive]
+pytestmark = pytest.mark.django_db
 
 PROBLEMS = "/admin/contest/course/problems/"
 DROPS = "/api/v1/activities/course/drops"
@@ -80,7 +80,6 @@ def open_rows(candidates):
     return {row["name"]: row["answer"] for one in candidates for row in one["rows"] if row["open"]}
 
 
-@pytest.mark.gate
 def test_the_page_has_a_row_for_each_file_and_takes_the_answers(teacher):
     teacher.send_zip(PROJECT | HIDDEN)
     page = teacher.jury.get(PROBLEMS)
@@ -100,6 +99,7 @@ def test_the_page_has_a_row_for_each_file_and_takes_the_answers(teacher):
 REPORT = {"test_twice.py": TESTS + "    assert open('report.txt').read()", "twice.py": RIGHT, "report.txt": "6"}
 
 
+@pytest.mark.exhaustive
 def test_the_page_asks_before_it_gives_a_file(teacher):
     drop_from_page(teacher.jury, teacher.contest, {"week.zip": archive(REPORT)})
     run_tasks()
@@ -110,6 +110,7 @@ def test_the_page_asks_before_it_gives_a_file(teacher):
     assert teacher.layout()["given"] == {"report.txt": "report.txt"}
 
 
+@pytest.mark.exhaustive
 def test_the_api_asks_before_it_gives_a_file_and_all_later_imports_keep_the_answer(teacher):
     assert open_rows(teacher.send_zip(REPORT)) == {"report.txt": "given"}
     teacher.answer({"report.txt": "not used"})
@@ -121,6 +122,7 @@ def test_the_api_asks_before_it_gives_a_file_and_all_later_imports_keep_the_answ
     assert open_rows(teacher.send_zip(REPORT, replaces="A", askAgain="true")).keys() == {"twice.py", "report.txt"}
 
 
+@pytest.mark.exhaustive
 def test_an_original_of_0_10_0_asks_about_the_file_that_it_gave_unasked(teacher):
     layout = {"tests": ["test_twice.py"], "expected": ["twice.py"], "model": {"twice.py": "twice.py"}}
     layout |= {"given": {"report.txt": "report.txt"}, "unconfirmed": ["report.txt"]}
@@ -130,6 +132,7 @@ def test_an_original_of_0_10_0_asks_about_the_file_that_it_gave_unasked(teacher)
     assert list(open_rows(candidates)) == ["report.txt"]
 
 
+@pytest.mark.exhaustive
 def test_a_form_with_too_many_fields_is_refused_with_the_limit(teacher):
     teacher.send_zip(PROJECT)
     [address] = attributes(teacher.jury.get(PROBLEMS), "[data-guesses]", "action")
@@ -139,6 +142,7 @@ def test_a_form_with_too_many_fields_is_refused_with_the_limit(teacher):
     assert (answer.status_code, "at most 1,000 fields" in words(answer)) == (400, True)
 
 
+@pytest.mark.exhaustive
 def test_a_script_that_knows_no_rows_confirms_our_reading(teacher):
     [candidate] = teacher.send_zip(PROJECT)
     assert (candidate["recommended"], candidate["questions"]) == (True, ["Check these rows: maths.py and twice.py."])
@@ -147,6 +151,7 @@ def test_a_script_that_knows_no_rows_confirms_our_reading(teacher):
     assert teacher.layout()["expected"] == ["maths.py", "twice.py"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("answers", [{"0": {"other.py": "given"}}, {"0": {"maths.py": "secret"}}, {"1": GIVEN}, {"0": ["given"]}])
 def test_an_unknown_answer_is_refused_and_the_drop_still_waits(teacher, answers):
     teacher.send_zip(PROJECT)
@@ -157,6 +162,7 @@ def test_an_unknown_answer_is_refused_and_the_drop_still_waits(teacher, answers)
     assert len(teacher.asked()) == 1
 
 
+@pytest.mark.exhaustive
 def test_answers_that_do_not_fit_are_asked_about_once_more(teacher):
     teacher.send_zip(PROJECT)
 
@@ -166,6 +172,7 @@ def test_answers_that_do_not_fit_are_asked_about_once_more(teacher):
     assert teacher.layout()["starter"] == {"twice.py": "twice.py"}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("changes", "asked"),
     [
@@ -190,13 +197,13 @@ def test_a_replacement_asks_only_about_new_files_and_changed_ones_that_pupils_re
     assert (teacher.layout()["given"], teacher.layout()["hidden"]) == ({"maths.py": "maths.py"}, "count, show only points")
 
 
-@pytest.mark.gate
 def test_starter_code_that_was_solved_since_does_not_reach_pupils_unasked(teacher):
     assert teacher.send_zip(PLAIN | {"twice.py": STARTER}) == []
 
     assert open_rows(teacher.send_zip(PLAIN | {"twice.py": RIGHT}, replaces="A")) == {"twice.py": "solution"}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("changes", "asked"),
     [
@@ -212,6 +219,7 @@ def test_a_replacement_asks_about_a_file_whose_use_has_changed(teacher, changes,
     assert open_rows(teacher.send_zip(files | changes, replaces="A")) == asked
 
 
+@pytest.mark.exhaustive
 def test_a_second_autograder_leaves_the_question_about_the_first(teacher):
     teacher.send_zip(PLAIN | HIDDEN, "autograder.zip")
     first = teacher.address
@@ -224,6 +232,7 @@ def test_a_second_autograder_leaves_the_question_about_the_first(teacher):
     assert len(teacher.problems()) == 2
 
 
+@pytest.mark.exhaustive
 def test_the_answers_of_a_namesake_are_asked_again(teacher):
     teacher.send_zip(PROJECT, "autograder.zip")
     teacher.answer(GIVEN)
@@ -233,6 +242,7 @@ def test_the_answers_of_a_namesake_are_asked_again(teacher):
     assert open_rows(asked).keys() >= {"Same name", "maths.py"}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("first", "change", "asked"),
     [
@@ -252,7 +262,6 @@ def test_loose_tests_of_one_name_replace_only_the_same_exercise(teacher, first, 
     assert list(open_rows(candidates)) == asked
 
 
-@pytest.mark.gate
 def test_loose_tests_ask_before_they_replace_a_problem_of_another_kind():
     teacher = Teacher(opens_at=timezone.now() + timedelta(days=1))
     teacher.send_zip(problem("Twice"), "twice.zip")
@@ -260,6 +269,7 @@ def test_loose_tests_ask_before_they_replace_a_problem_of_another_kind():
     assert open_rows(teacher.send_file("test_twice.py", TESTS.encode())) == {"Same name": "add a new problem"}
 
 
+@pytest.mark.exhaustive
 def test_the_name_of_a_zip_lets_unit_tests_replace_a_problem_of_another_kind():
     teacher = Teacher(opens_at=timezone.now() + timedelta(days=1))
     teacher.send_zip(problem("Twice"), "twice.zip")
@@ -268,6 +278,7 @@ def test_the_name_of_a_zip_lets_unit_tests_replace_a_problem_of_another_kind():
     assert [one["state"] for one in teacher.candidates] == ["replaced"]
 
 
+@pytest.mark.exhaustive
 def test_a_teacher_can_change_her_answers(teacher):
     teacher.send_zip(PROJECT)
     teacher.answer(GIVEN)
@@ -281,6 +292,7 @@ def test_a_teacher_can_change_her_answers(teacher):
     assert len(attributes(teacher.jury.get(f"{PROBLEMS}A/"), "[data-rows-of] select", "name")) == 2
 
 
+@pytest.mark.exhaustive
 def test_an_original_of_0_8_0_asks_about_the_module_that_it_gave_unasked(teacher):
     layout = {"tests": ["test_twice.py"], "expected": ["twice.py"], "model": {"twice.py": "twice.py"}, "takes_hidden": True}
 
@@ -289,6 +301,7 @@ def test_an_original_of_0_8_0_asks_about_the_module_that_it_gave_unasked(teacher
     assert list(open_rows(candidates)) == ["maths.py"]
 
 
+@pytest.mark.exhaustive
 def test_the_chosen_reading_of_data_files_stays_at_a_replacement(teacher):
     files = PAIRS | {"test_twice.py": TESTS + "    assert open('input.txt').read() + open('output.txt').read()\n"}
     assert [one["recommended"] for one in teacher.send_zip(files)] == [False, True]
@@ -298,6 +311,7 @@ def test_the_chosen_reading_of_data_files_stays_at_a_replacement(teacher):
     assert [one["state"] for one in teacher.candidates] == ["replaced"]
 
 
+@pytest.mark.exhaustive
 def test_a_made_up_name_replaces_nothing_unasked(teacher):
     teacher.send_zip(PLAIN, "autograder.zip")
     assert teacher.send_zip(PLAIN, "autograder.zip") == []
@@ -311,6 +325,7 @@ def test_a_made_up_name_replaces_nothing_unasked(teacher):
     assert [one.problem.title for one in teacher.problems()] == ["twice", "twice-2"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("was_confirmed", [False, True])
 def test_the_candidates_that_0_8_0_offered_become_one_that_asks_anew(teacher, was_confirmed):
     teacher.send_zip(PROJECT)

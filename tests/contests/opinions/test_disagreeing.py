@@ -28,7 +28,7 @@ from tests.support.reading import attributes, texts, words
 from tests.support.runs import SUM
 from tests.support.soundness import assert_sound
 
-pytestmark = [pytest.mark.usefixtures("few_repeats"), pytest.mark.exhaustive]
+pytestmark = pytest.mark.usefixtures("few_repeats")
 
 
 def accept_all(_source):
@@ -63,6 +63,7 @@ def press_the_button(jury, sent):
     return Rejudging.objects.get()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("declared", [{}, {"product": "other"}])
 def test_a_third_runner_tells_who_is_wrong_and_one_button_has_its_work_judged_again(hall, jury, declared):
     liar = hall.runner("liar", accept_all, **declared)
@@ -90,6 +91,7 @@ def test_a_third_runner_tells_who_is_wrong_and_one_button_has_its_work_judged_ag
     assert_sound()
 
 
+@pytest.mark.exhaustive
 def test_a_runner_outside_the_pool_repeats_its_own_verdict_and_checks_no_other(hall):
     """It may have judged as a fallback."""
     liar, sound = hall.runner("liar", accept_all), [hall.runner("hall-1"), hall.runner("hall-2")]
@@ -103,6 +105,7 @@ def test_a_runner_outside_the_pool_repeats_its_own_verdict_and_checks_no_other(h
     assert [words.split(".")[0] for _, words in alerts()] == ["liar gives wrong verdicts"]
 
 
+@pytest.mark.exhaustive
 def test_a_runner_whose_opinions_are_wrong_is_named_until_it_is_paused(hall, jury):
     sound = [hall.runner("hall-1"), hall.runner("hall-2")]
     liar = hall.runner("liar", lambda _: "Wrong answer")
@@ -117,6 +120,7 @@ def test_a_runner_whose_opinions_are_wrong_is_named_until_it_is_paused(hall, jur
     assert alerts() == []
 
 
+@pytest.mark.exhaustive
 def test_two_runners_alone_are_both_named_until_a_third_decides(hall, jury, clock):
     liar, sound = hall.runner("liar", accept_all), hall.runner("hall-1")
     sent = hall.judged(liar, "wrong")
@@ -132,6 +136,7 @@ def test_two_runners_alone_are_both_named_until_a_third_decides(hall, jury, cloc
     assert [words.split(".")[0] for _, words in alerts()] == ["liar gives wrong verdicts"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("tried_by", ["liar", "hall-1", "another maker's liar"])
 def test_the_jurys_solutions_tell_which_of_two_runners_is_wrong(hall, tried_by):
     solutions = {"submissions/accepted/a.py": "# right", "submissions/wrong_answer/b.py": "# wrong"}
@@ -151,7 +156,6 @@ def paused_by_the_reaper():
     return list(Runner.objects.filter(paused_by="system").values_list("name", "paused_reason"))
 
 
-@pytest.mark.gate
 def test_two_teams_cannot_have_a_runner_paused_and_three_can(hall):
     liar, _ = hall.runner("liar", accept_all), hall.runner("hall-1").ask()
     lesson, paused = hall.lesson, []
@@ -164,6 +168,7 @@ def test_two_teams_cannot_have_a_runner_paused_and_three_can(hall):
     assert paused == [0, 0, 0, 1]
 
 
+@pytest.mark.exhaustive
 def test_the_reaper_pauses_a_runner_that_misjudged_three_teams_and_rejudges_on_hold(hall):
     liar = hall.runner("liar", accept_all)
     sound = [hall.runner("hall-1"), hall.runner("hall-2")]
@@ -186,6 +191,7 @@ def test_the_reaper_pauses_a_runner_that_misjudged_three_teams_and_rejudges_on_h
     assert_sound()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_needed", [False, True])
 def test_the_reaper_pauses_a_runner_that_misjudged_the_jury_if_others_can_do_its_work(hall, is_needed):
     problem = hall.lesson.add(SUM | {"submissions/accepted/a.py": "# right", "submissions/wrong_answer/b.py": "# wrong"})
@@ -202,6 +208,7 @@ def test_the_reaper_pauses_a_runner_that_misjudged_the_jury_if_others_can_do_its
     assert Runner.objects.get(id=liar.id).paused_reason.endswith("misjudged a solution of the jury.") != is_needed
 
 
+@pytest.mark.exhaustive
 def test_a_jurys_solution_that_is_too_slow_once_blames_nobody(hall, clock):
     problem = hall.lesson.add(SUM | {"submissions/accepted/a.py": "# slow"})
     liar = hall.runner("liar", accept_all)
@@ -214,6 +221,7 @@ def test_a_jurys_solution_that_is_too_slow_once_blames_nobody(hall, clock):
     assert [words.split(".")[0] for _, words in alerts()] == ["hall-1 and liar disagree about 1 verdict"]
 
 
+@pytest.mark.exhaustive
 def test_the_alert_outlasts_a_repair_while_the_verdict_counts_and_erasing_while_the_runner_judges(hall):
     liar = hall.runner("liar", accept_all)
     hall.judged(liar, "wrong")
@@ -229,7 +237,6 @@ def test_the_alert_outlasts_a_repair_while_the_verdict_counts_and_erasing_while_
     assert alerts() == []
 
 
-@pytest.mark.gate
 def test_a_program_that_varies_is_unsteady_and_nobody_is_blamed(hall, jury):
     coin = cycle(["Accepted", "Wrong answer", "Wrong answer"])
     runners = [hall.runner(name, lambda _: next(coin)) for name in ("hall-1", "hall-2")]
@@ -241,7 +248,6 @@ def test_a_program_that_varies_is_unsteady_and_nobody_is_blamed(hall, jury):
     assert "unsteady" not in words(hall.lesson.browser.get(f"/contests/school/submissions/{sent.id}"))
 
 
-@pytest.mark.gate
 def test_a_first_run_near_the_limit_is_unsteady_although_its_runner_cannot_repeat_it(hall, jury):
     sent = hall.judged(hall.runner("other", product="other"), props={"timeMs": 950})
     hall.idle(hall.runner("hall-1", lambda _: "Time limit exceeded"))
@@ -250,12 +256,14 @@ def test_a_first_run_near_the_limit_is_unsteady_although_its_runner_cannot_repea
     assert "This verdict is unsteady. The program ends near a limit." in words(page_of(jury, sent))
 
 
+@pytest.mark.exhaustive
 def test_only_two_other_runners_repeat_a_disagreement(hall):
     hall.judged(hall.runner("liar", accept_all, product="other"), "wrong")
     hall.idle(*(hall.runner(f"hall-{number}") for number in range(5)))
     assert Opinion.objects.values("runner_id").distinct().count() == 2
 
 
+@pytest.mark.exhaustive
 def test_the_work_of_a_member_that_has_left_is_found_and_judged_again(hall, jury):
     fleet = Fleet.add()
     sound = [hall.runner("hall-1"), hall.runner("hall-2")]
@@ -276,6 +284,7 @@ def test_the_work_of_a_member_that_has_left_is_found_and_judged_again(hall, jury
     assert {item.submission for item in press_the_button(jury, sent[1]).items.all()} == set(sent)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("verdicts", [["Runtime error", "Accepted"], ["Time limit exceeded"]])
 def test_a_runner_that_stands_alone_for_three_teams_is_named(hall, jury, verdicts):
     odd, sound = hall.runner("odd"), hall.runner("hall-1")
@@ -337,6 +346,7 @@ def test_a_dispute_ends_with_the_opinions_of_its_only_dissenter(hall, repeat, fi
     assert VerdictCheck.objects.values_list("finding", "suspects").get() == (finding, suspects)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("found_by", ["opinions", "the jury"])
 def test_a_runner_at_fault_confirms_nothing(hall, jury, clock, found_by):
     liar, first, second = hall.runner("liar", accept_all), hall.runner("hall-1"), hall.runner("hall-2")
@@ -358,6 +368,7 @@ def test_a_runner_at_fault_confirms_nothing(hall, jury, clock, found_by):
         assert texts(page_of(jury, sent), "#opinions") == ["This verdict was confirmed by hall-2."]
 
 
+@pytest.mark.exhaustive
 def test_an_old_tie_is_decided_a_colleague_is_told_and_not_counting_ends_the_alert(hall, jury, clock):
     liar = hall.runner("liar", accept_all)
     sent = hall.judged(liar, "wrong")
@@ -377,6 +388,7 @@ def test_an_old_tie_is_decided_a_colleague_is_told_and_not_counting_ends_the_ale
     assert "It counts until" not in words(page_of(jury, sent))
 
 
+@pytest.mark.exhaustive
 def test_a_blamed_runner_is_not_lent_and_a_disqualification_ends_its_dispute(hall):
     liar, sound = hall.runner("liar", accept_all), [hall.runner("hall-1"), hall.runner("hall-2")]
     hall.judged(liar, "wrong")
@@ -391,6 +403,7 @@ def test_a_blamed_runner_is_not_lent_and_a_disqualification_ends_its_dispute(hal
     assert not alerts()
 
 
+@pytest.mark.exhaustive
 def test_a_tie_from_before_a_new_limit_advises_a_rejudge(hall, jury, clock):
     liar, sound = hall.runner("liar", accept_all), hall.runner("hall-1")
     sent = hall.judged(liar, "wrong")

@@ -14,7 +14,7 @@ from tests.support.patience import until
 from tests.support.runs import ADD, SUM
 from tests.system.kill.machines import Machine, verdicts
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 
 
 @pytest.fixture
@@ -41,6 +41,7 @@ def headlines():
     return [alert.headline for alert in current_alerts() if alert.kind.name == "verdicts"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.timeout(800)
 def test_two_sound_runners_find_the_one_wrong_verdict_of_a_third(hall, machine):
     liar = hall.runner("liar", lambda _: "Accepted", product="other")
@@ -56,6 +57,7 @@ def test_two_sound_runners_find_the_one_wrong_verdict_of_a_third(hall, machine):
     assert {(sent == wrong.id, finding) for sent, finding in findings} == {(True, "decided"), (False, "confirmed")}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.timeout(400)
 def test_a_long_opinion_stops_for_a_job_and_does_not_keep_a_runner_from_exiting(hall, machine):
     patient = hall.lesson.add(SUM | {"problem.yaml": SUM["problem.yaml"].replace("time_limit: 1", "time_limit: 300")})

@@ -21,7 +21,6 @@ from tests.support.own_types import API, GOLF, Course
 from tests.support.reading import attributes, texts, words
 from tests.support.site import pdf
 
-pytestmark = pytest.mark.exhaustive
 PAGE = "/contests/course/problems/A"
 HANDOUT = {"statement/problem.md": "Match *all* words.", "attachments/train.csv": "1,2"}
 
@@ -41,6 +40,7 @@ def configure(course, config, letter="A"):
     return course.script.patch(f"{API}/problems/{letter}", {"config": config}, content_type="application/json")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "files",
     [HANDOUT, {f"golf/{name}": text for name, text in HANDOUT.items()}, {"attachments/train.csv": "1,2"}],
@@ -54,18 +54,21 @@ def test_teams_download_what_the_statements_zip_has(course, files):
     assert ("Match all words" in words(page)) == (len(files) == 2)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])
 def test_one_markdown_file_is_a_statement(course, encoding):
     course.act("upload_pdf", pdf=SimpleUploadedFile("README.MD", "Zähle *alle*.\r\n".encode(encoding)))
     assert "Zähle alle" in words(course.team.get(PAGE))
 
 
+@pytest.mark.exhaustive
 def test_a_file_that_nobody_would_get_is_named(course):
     assert "Nobody would get test.csv" in words(upload(course, HANDOUT | {"test.csv": "secret"}))
     assert "not a zip" in words(course.act("upload_pdf", pdf=SimpleUploadedFile("a.zip", b"no"))).lower()
     assert not Assignment.objects.get().statement_pdfs.exists()
 
 
+@pytest.mark.exhaustive
 def test_an_import_brings_type_configuration_points_and_downloads(course):
     upload(course, HANDOUT)
     Assignment.objects.update(points=12)
@@ -81,6 +84,7 @@ def test_an_import_brings_type_configuration_points_and_downloads(course):
     assert "Not in the ZIP" not in preview
 
 
+@pytest.mark.exhaustive
 def test_an_import_keeps_hidden_messages_and_zero_points(course):
     course.drop(package=SimpleUploadedFile("sum.zip", archive(problem("Sum"))))
     Problem.objects.update(shows_messages=False)
@@ -94,6 +98,7 @@ def test_an_import_keeps_hidden_messages_and_zero_points(course):
     assert [one.points for one in found] == [0, 100, 100]
 
 
+@pytest.mark.exhaustive
 def test_a_drop_keeps_hidden_messages(course):
     listing = json.dumps([{"id": "sum", "label": "B", "assize_hides_messages": True}])
     files = {"problems.json": listing, "problems/sum/sum.zip": archive(problem("Sum"))}
@@ -101,6 +106,7 @@ def test_a_drop_keeps_hidden_messages(course):
     assert not Problem.objects.get(title="Sum").shows_messages
 
 
+@pytest.mark.exhaustive
 def test_a_pdf_takes_downloads_beside_it_but_hides_no_new_statement(course):
     course.act("upload_pdf", pdf=SimpleUploadedFile("golf.pdf", pdf("Golf")))
     assert "would hide this statement" in words(upload(course, HANDOUT))
@@ -108,6 +114,7 @@ def test_a_pdf_takes_downloads_beside_it_but_hides_no_new_statement(course):
     assert "train.csv" in words(course.team.get(PAGE))
 
 
+@pytest.mark.exhaustive
 def test_an_export_of_0_7_0_brings_its_other_problems(course):
     course.drop(package=SimpleUploadedFile("sum.zip", archive(problem("Sum"))))
 
@@ -121,6 +128,7 @@ def test_an_export_of_0_7_0_brings_its_other_problems(course):
     assert Assignment.objects.get(round__activity=imported).slug == "B"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("whole", [False, True])
 def test_what_only_the_jury_has_tried_can_be_removed(course, whole):
     course.act("try_solution", solution=[SimpleUploadedFile(name, b"1") for name in ("a.py", "b.txt")])
@@ -135,6 +143,7 @@ def test_what_only_the_jury_has_tried_can_be_removed(course, whole):
     call_command("audit")
 
 
+@pytest.mark.exhaustive
 def test_an_edited_file_keeps_its_name(course):
     course.send(name="calculator.py")
     page = course.team.get(f"{PAGE}?edit={Submission.objects.get().id}")
@@ -144,6 +153,7 @@ def test_an_edited_file_keeps_its_name(course):
     assert [file.file_name for file in SubmissionFile.objects.all()] == ["calculator.py"] * 2
 
 
+@pytest.mark.exhaustive
 def test_pasted_text_gets_the_first_name_and_a_missing_file_is_asked_about(course):
     assert configure(course, {"submittedFileNames": ["../a"]}).status_code == 400
     configure(course, {"submittedFileNames": ["sets.py", "data.py"]})
@@ -155,6 +165,7 @@ def test_pasted_text_gets_the_first_name_and_a_missing_file_is_asked_about(cours
     assert SubmissionFile.objects.get().file_name == "sets.py"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("content", [archive({"a": "1"}), b"1,2\r\n", "é".encode("cp1252")], ids=["zip", "lines", "encoding"])
 def test_a_question_does_not_change_a_files_bytes(course, content):
     course.drop(problemType=GOLF, title="Polo")
@@ -163,6 +174,7 @@ def test_a_question_does_not_change_a_files_bytes(course, content):
     assert texts(asked, "textarea[name=code]") == [""]
 
 
+@pytest.mark.exhaustive
 def test_limits_that_the_runner_would_refuse_are_refused(course):
     course.drop(package=SimpleUploadedFile("sum.zip", archive(problem("Sum"))))
     huge = {"memoryBytes": 10**400}
@@ -172,6 +184,7 @@ def test_limits_that_the_runner_would_refuse_are_refused(course):
     assert course.team.get(PAGE).status_code == 200
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("nothing", ["", None])
 def test_an_empty_text_removes_the_time_factors(course, nothing):
     for factors in ("Python x 3", nothing):
@@ -187,12 +200,14 @@ def judged_page(course, level, **report):
     return reverse("submission_page", args=["course", course.judge(**report)["submissionId"]])
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("verdict", ["Wrong answer", "Accepted", "Compilation error"])
 def test_an_exam_shows_the_compilers_message_only_with_its_error(course, verdict):
     page = judged_page(course, Feedback.EXAM, verdict=verdict, props={"compilation": {"log": "expected 42"}})
     assert ("expected 42" in words(course.team.get(page))) == (verdict == "Compilation error")
 
 
+@pytest.mark.exhaustive
 def test_a_stored_problem_and_one_that_hides_output_show_no_message(course):
     tests = [{"name": "<b>adds", "verdict": "wrong answer\n", "message": "expected 42", "score": 1, "max_score": 2}]
     props = with_named_tests({}, tests, "expected 43")
@@ -207,28 +222,24 @@ def test_a_stored_problem_and_one_that_hides_output_show_no_message(course):
     assert "expected" not in words(course.team.get(page))
 
 
-@pytest.mark.gate
 @pytest.mark.parametrize("tests", [7, "all", [1], [{}], [{"verdict": 1}], [{"verdict": "A", "score": 10**400}]])
 def test_malformed_tests_leave_the_message_and_tell_the_jury(tests):
     details = with_named_tests({}, tests, "said")[MEMBER]
     assert (details["teamMessage"], "tests" in details, bool(details["fault"])) == ("said", False, True)
 
 
-@pytest.mark.gate
 def test_long_messages_are_cut_until_they_fit():
     props = with_named_tests({}, [{"verdict": "Wrong answer", "message": "x" * 9000}] * 1000, "")
     assert len(json.dumps(props)) < PROPS_BYTES
     assert [len(row["teamMessage"]) for row in props[MEMBER]["tests"][:2]] == [4000, 80]
 
 
-@pytest.mark.gate
 def test_a_sample_is_marked_by_whatever_equals_true():
     tests = [{"verdict": "Accepted", "sample": mark} for mark in (True, 1, False, "false")]
     rows = with_named_tests({}, tests, None)[MEMBER]["tests"]
     assert [row.get("group") for row in rows] == ["sample", "sample", None, None]
 
 
-@pytest.mark.gate
 def test_a_test_takes_the_values_that_a_function_has_at_hand():
     test = {"name": 1, "verdict": "skipped", "message": ValueError("no"), "score": Decimal("0.5")}
     [row] = with_named_tests({}, [test], None)[MEMBER]["tests"]

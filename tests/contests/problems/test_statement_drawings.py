@@ -14,7 +14,7 @@ from tests.support import needs
 from tests.support.reading import attributes, words
 from tests.support.statements import PAGE, TEX, image, status
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 
 STATEMENT = r"""\newcommand{\side}{4} \definecolor{lake}{RGB}{0,0,255} \tikzstyle{water}=[fill=lake]
 A lake. \input{lake} A roof. \includegraphics{roof}
@@ -30,6 +30,7 @@ def _programs():
         pytest.skip("needs TikZ: apt-get install texlive-pictures")
 
 
+@pytest.mark.exhaustive
 def test_drawings_are_cropped_pictures_that_use_the_statements_definitions(drop, pandoc):
     team = drop({TEX: STATEMENT, "statement/lake.tex": LAKE, "statement/roof.eps": ROOF})
 
@@ -40,6 +41,7 @@ def test_drawings_are_cropped_pictures_that_use_the_statements_definitions(drop,
     assert shapes(team, page) == [(4, (0, 0, 255)), (2, (255, 0, 0))]
 
 
+@pytest.mark.exhaustive
 def test_a_drawing_sees_no_file_of_the_server(drop, pandoc, tmp_path):
     Image.new("RGB", (8, 8)).save(tmp_path / "outside.png")
     drawing = r"Text. \begin{tikzpicture}\node{\pdfximage{PATH}\pdfrefximage\pdflastximage};\end{tikzpicture}"
@@ -62,6 +64,7 @@ Short \tikz[x=1cm] \path[water] (0,0) rectangle (\side,1); then \tile{3} again \
 """
 
 
+@pytest.mark.exhaustive
 def test_drawings_may_be_short_nested_in_macros_and_have_pictures(drop, pandoc):
     team = drop({TEX: WAYS, "statement/img/grass.png": image(color="lime")})
 
@@ -72,6 +75,7 @@ def test_drawings_may_be_short_nested_in_macros_and_have_pictures(drop, pandoc):
     assert shapes(team, page) == [(2, (0, 0, 255)), (3, (255, 0, 0)), (3, (255, 0, 0)), (4, (0, 255, 0))]
 
 
+@pytest.mark.exhaustive
 def test_diagrams_of_other_packages_are_drawn_and_not_shown_as_text(drop, pandoc):
     text = r"""Start \[ \begin{tikzcd}Left & Right\end{tikzcd} \]
     \tikz\matrix[matrix of nodes]{1 & 2\\}; end."""
@@ -83,6 +87,7 @@ def test_diagrams_of_other_packages_are_drawn_and_not_shown_as_text(drop, pandoc
     assert len(attributes(page, ".text img", "src")) == 2
 
 
+@pytest.mark.exhaustive
 def test_a_drawing_cannot_show_the_solution(drop, pandoc):
     team = drop({TEX: r"Text. \tikz\node{\includegraphics{solution.pdf}};", "statement/solution.pdf": image("PDF")})
 
@@ -90,6 +95,7 @@ def test_a_drawing_cannot_show_the_solution(drop, pandoc):
     assert "solution.pdf" in status()[1]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("error", "runs", "reason"), [(TooSlow, 1, "used up the time"), (Undrawn, 100, "may have 100")])
 def test_the_work_for_one_statement_is_bounded(monkeypatch, tmp_path, error, runs, reason):
     monkeypatch.setattr(tikz, "tex_to_pdf", tex := Mock(side_effect=error))

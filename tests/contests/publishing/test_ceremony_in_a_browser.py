@@ -5,7 +5,7 @@ import pytest
 from contests.access import Role
 from tests.support.reading import texts
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 
 def press(page, *keys):
@@ -19,6 +19,7 @@ def solved_in_public(cup):
     return len(texts(cup.browser(Role.PUBLIC).get("/contests/cup/scoreboard"), "tbody .cell.solved"))
 
 
+@pytest.mark.exhaustive
 def test_the_public_sees_the_winner_only_after_the_last_button(cup, winning, visit, log_in, shoot):
     page = visit({"width": 1024, "height": 768})
     log_in(page, "/admin/contest/cup/scoreboard/")

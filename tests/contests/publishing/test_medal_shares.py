@@ -87,7 +87,6 @@ def olympiad(cup, monkeypatch):
     return f"/admin/contests/activity/{cup.activity.id}/publish/"
 
 
-@pytest.mark.exhaustive
 def test_shares_are_published_as_numbers_with_their_cut_offs_shown(cup, olympiad, client, tmp_path):
     assert texts(client.get(olympiad), ".az-effects li")[-3:] == [
         "Gold, places 1 to 2 of 13: 3 teams, down to 80 points.",
@@ -105,7 +104,6 @@ def test_shares_are_published_as_numbers_with_their_cut_offs_shown(cup, olympiad
     assert checked(document, tmp_path).startswith("equal")
 
 
-@pytest.mark.exhaustive
 def test_published_numbers_stay_until_the_number_of_teams_changes(cup, olympiad, client):
     client.post(olympiad, {"reason": "Over.", "gold": 3, "extra_bronze": 1})
     assert medals() == Medals(3, 2, 3, extra_bronze=1)
@@ -116,7 +114,6 @@ def test_published_numbers_stay_until_the_number_of_teams_changes(cup, olympiad,
     assert attributes(client.get(olympiad), "input[type=number]", "value") == ["1", "2", "3", "1"]
 
 
-@pytest.mark.exhaustive
 def test_the_settings_show_the_cut_offs_only_to_those_who_see_all_results(olympiad, client, staff):
     assert texts(client.get(SETTINGS), "#cut-offs li")[0] == "Gold, places 1 to 2 of 13: 3 teams, down to 80 points."
     assert attributes(client.get(SETTINGS), "[name=medal_shares]", "value") == [IOI]

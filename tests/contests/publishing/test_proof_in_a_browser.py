@@ -10,7 +10,7 @@ from contests.models import Publication
 from tests.support.browser import PHONE
 from tests.support.checker import publish
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 DESKTOP = {"width": 1366, "height": 768}
 
 
@@ -18,6 +18,7 @@ def fits(page) -> bool:
     return page.evaluate("document.documentElement.scrollWidth <= innerWidth")
 
 
+@pytest.mark.exhaustive
 def test_the_saved_files_have_the_names_that_the_command_uses(cup, clock, *, visit, log_in, shoot, tmp_path):
     cup.at("running")
     cup.judged(cup.ravens, "Accepted")

@@ -26,7 +26,6 @@ from tests import factories
 from tests.factories import OperatorFactory, OrganizationFactory, UserFactory, logged_in
 from tests.support.contests import API, operator_with, send
 from tests.support.ledger import damage
-from tests.support.levels import first_in_gate
 from tests.support.people import admin
 from tests.support.reading import words
 from tests.support.site import files_apart
@@ -192,7 +191,7 @@ def test_an_exclusion_supersedes_it_until_it_counts_again(contest, judged):
     assert (excluded, publishing.superseded(made)) == ("superseded by changes since", "")
 
 
-@first_in_gate(
+@pytest.mark.parametrize(
     "change",
     [
         lambda contest: Activity.objects.update(penalty_minutes=5),

@@ -18,7 +18,6 @@ from judging.models import Job
 from judging.queue import Report, exclude
 from tests import factories
 from tests.support.contests import participant, send
-from tests.support.levels import first_in_gate
 from tests.support.people import admin
 from tests.support.reading import told, words
 from tests.support.site import files_apart
@@ -64,7 +63,7 @@ def test_nothing_is_published_while_a_contest_is_open_unless_that_is_said(contes
     assert [json.loads(one.document)["despite"] for one in (early, final)] == [["open"], []]
 
 
-@first_in_gate(
+@pytest.mark.parametrize(
     ("activity", "rounds", "is_open"),
     [
         (None, [], True),
@@ -107,7 +106,6 @@ def test_an_excluded_submission_needs_no_verdict(contest, student, judged):
     assert publish(contest).number == 1
 
 
-@pytest.mark.exhaustive
 def test_the_dialog_names_what_is_not_finished_and_takes_each_override(contest, admin, student, judged):
     send(student, contest)
     audit()

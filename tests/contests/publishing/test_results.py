@@ -6,7 +6,6 @@ import json
 import zipfile
 from datetime import timedelta
 
-import pytest
 from openpyxl import load_workbook
 
 from config.shared.database import database_now
@@ -19,6 +18,7 @@ from contests.standings.awards import Medals
 from contests.submissions import rulings
 from judging import queue, rejudging
 from judging.queue.background.rejudgings import work_off
+from judging.text import instant
 from tests.support.checker import checked, forged, publish
 from tests.support.operators import client
 from tests.support.reading import texts, words
@@ -54,6 +54,52 @@ def test_the_table_has_logins_and_points_and_its_text_stays_text(cup, client, st
     assert staff("judging.view_submission").get(f"{DESK}results.csv").status_code == 403
 
 
+def test_every_column_of_everything_has_its_own_value(cup, client):
+    cup.at("running")
+    Participant.objects.filter(id=cup.ravens.id).update(number=7, affiliation="River school", seat="B4", groups=["East", "Juniors"])
+    Participant.objects.filter(id=cup.otters.id).update(number=8, ranked=False)
+    TeamProfile.objects.create(team=cup.ravens, label="R1", icpc_id="870001", country="POL", external_id="cds-7")
+    wrong = cup.judged(cup.ravens, "Wrong answer")
+    right = cup.judged(cup.ravens, "Wrong answer")
+    rulings.set_verdict(right.id, verdict="Accepted", points=[], max_score=None, by="user:1", reason="appeal")
+    asked = Clarification.objects.create(activity=cup.activity, team=cup.ravens, question="Is n even?", answer="No comment.")
+    archive = zipfile.ZipFile(io.BytesIO(client.get(f"{DESK}everything.zip").getvalue()))
+
+    def table(name):
+        return list(csv.reader(io.StringIO(archive.read(name).decode("utf-8-sig"))))
+
+    minutes = str((right.created_at - cup.activity.opens_at) // timedelta(minutes=1) + 20)
+    assert table("scoreboard.csv") == [
+        ["place", "team", "solved", "minutes", "A"],
+        ["1", "Ravens", "1", minutes, "solved"],
+        ["", "Otters", "0", "0", ""],
+    ]
+    assert table("results.csv") == [
+        ["place", "team", "login", "affiliation", "groups", "solved", "minutes", "A", "notes"],
+        ["1", "Ravens", "ravens", "River school", "East, Juniors", "1", minutes, "1", "verdict set by hand: A"],
+        ["", "Otters", "otters", "", "", "0", "0", "0", "guest"],
+    ]
+    assert table("teams.csv") == [
+        ["number", "team", "affiliation", "login", "seat", "label", "icpc id", "country", "guest", "group", "group"],
+        ["7", "Ravens", "River school", "ravens", "B4", "R1", "870001", "POL", "", "East", "Juniors"],
+        ["8", "Otters", "", "otters", "", "", "", "", "yes", "", ""],
+    ]
+    asked.refresh_from_db()
+    assert table("clarifications.csv") == [
+        ["asked", "team", "question", "answer"],
+        [instant(asked.asked_at), "Ravens", "Is n even?", "No comment."],
+    ]
+
+    heading, newer, older = table("submissions.csv")
+    assert heading[:7] == ["folder", "contest time", "team", "problem", "language", "verdict", "counts"]
+    assert heading[7:] == ["why not", "set by hand because", "from replaced tests", "wait in seconds"]
+    assert newer[2:10] == ["#7 Ravens", "A", "Python 3", "Accepted", "yes", "", "appeal", ""]
+    assert older[2:10] == ["#7 Ravens", "A", "Python 3", "Wrong answer", "yes", "", "", ""]
+    assert older[0] == f"s{wrong.number}-A-7_Ravens"
+    assert older[1].startswith("1:")
+    assert older[10].isdigit()
+
+
 def test_headings_stay_text_and_no_other_separator_starts_a_cell():
     table = csv_table(["=1+1: A", "team"], [[-1, "x;=1+1"], [2, "x\t=1+1"]])
 
@@ -80,7 +126,6 @@ def test_the_list_of_submissions_says_what_does_not_count_and_why(cup, client):
     ]
 
 
-@pytest.mark.exhaustive
 def test_awards_are_published_and_results_are_final_once_nothing_is_open(cup, client, tmp_path, monkeypatch):
     monkeypatch.setattr("contests.submissions.submit.LONGEST_UPLOAD", timedelta())
     cup.at("running")
@@ -127,7 +172,6 @@ def test_the_settings_give_the_numbers_of_medals_before_anything_is_published(cu
     assert publishing.medals_of(Activity.objects.get()) == Medals(1, 0, 4)
 
 
-@pytest.mark.exhaustive
 def test_the_checker_accepts_only_the_judging_that_counted(cup, tmp_path):
     cup.at("running")
     sent = cup.judged(cup.ravens, "Accepted")

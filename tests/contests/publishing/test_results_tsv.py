@@ -5,9 +5,9 @@ import json
 import pytest
 
 from config.shared.database import database_now
-from contests.models import Publication
+from contests.models import Publication, TeamProfile
 from contests.publishing.admin.exports import results_tsv
-from tests.factories import ActivityFactory
+from tests.factories import ActivityFactory, ParticipantFactory
 
 
 @pytest.mark.quick
@@ -30,4 +30,27 @@ def test_teams_that_share_a_rank_stand_in_alphabetical_order_and_guests_are_left
         ["Foxes", "2", "High Honors", "1", "0", "0", "'=1 +1"],
         ["bats", "", "Honorable", "0", "0", "0", ""],
         ["Terns", "", "Honorable", "0", "0", "0", ""],
+    ]
+
+
+@pytest.mark.quick
+def test_a_team_is_known_by_its_icpc_id_or_else_its_number_and_has_its_times_in_minutes(db):
+    contest = ActivityFactory()
+    owls, foxes, terns = (ParticipantFactory(activity=contest, number=number) for number in (11, 12, None))
+    TeamProfile.objects.create(team=owls, icpc_id="870001", external_id="cds-owls", label="A1")
+    TeamProfile.objects.create(team=foxes, external_id="cds-foxes", label="A2")
+    standings = [
+        {"team": str(team.id), "name": team.name, "place": place, "solved": 4 - place, "score": "0"}
+        | {"time": f"PT{100 * place}M", "problems": {"1/A": {"at": f"PT{30 * place}M59S"}}}
+        for place, team in enumerate((owls, foxes, terns), start=1)
+    ]
+    facts = {"number": 1, "at": database_now(), "by": "user:1", "reason": "over", "results_sha256": "0" * 64}
+    document = json.dumps({"standings": standings, "awards": []})
+
+    text = results_tsv(Publication.objects.create(activity=contest, document=document, **facts))
+
+    assert text.splitlines()[1:] == [
+        "870001\t1\tRanked\t3\t100\t30\t",
+        "12\t2\tRanked\t2\t200\t60\t",
+        f"{terns.id}\t3\tRanked\t1\t300\t90\t",
     ]

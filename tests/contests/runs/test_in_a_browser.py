@@ -7,9 +7,10 @@ from playwright.sync_api import expect
 from contests.models import ContestOptions
 from tests.support.browser import PHONE
 
-pytestmark = [pytest.mark.browser, pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = [pytest.mark.browser, pytest.mark.box]
 
 
+@pytest.mark.exhaustive
 def test_a_pupil_runs_reads_the_difference_and_is_led_to_the_line_of_an_error(visit, shoot, live_server, lesson, tools):
     from axe_playwright_python.sync_playwright import Axe
 

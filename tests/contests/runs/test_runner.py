@@ -7,7 +7,7 @@ import pytest
 from tests.support.reading import attributes, texts, words
 from tests.support.runs import ADD, SECRET, SUM
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 
 ECHO = "import sys\nsys.stdout.write(repr(sys.stdin.read()))\n"
 STANDARD = {
@@ -37,6 +37,7 @@ def ran(lesson, tools):
     return result
 
 
+@pytest.mark.exhaustive
 def test_samples_are_compared_as_they_are_judged_and_the_difference_is_marked(lesson, ran):
     page = ran("print(sum(abs(int(word)) for word in input().split()))")
     assert texts(page, "summary") == ["Sample 1: Passed", "Sample 2: Wrong answer"]
@@ -49,6 +50,7 @@ def test_samples_are_compared_as_they_are_judged_and_the_difference_is_marked(le
     assert "Expected 5, found 6 in line 2" in words(ran("print(1 / 3)\nprint(6)", problem="B"))
 
 
+@pytest.mark.exhaustive
 def test_own_input_arrives_as_a_test_would(ran):
     page = ran(ECHO, own="\r\nłódź 2\r\n3")
     assert texts(page, "[data-summary]") == ["Finished"]
@@ -56,6 +58,7 @@ def test_own_input_arrives_as_a_test_would(ran):
     assert texts(ran(ECHO, own=""), "[data-output]") == ["''"]
 
 
+@pytest.mark.exhaustive
 def test_errors_name_their_lines_without_the_paths_of_the_sandbox(ran):
     crash = ran("s=0\n\n\ns+=input()\n", own="1")
     assert texts(crash, "[data-summary]") == ["Runtime error"]
@@ -68,6 +71,7 @@ def test_errors_name_their_lines_without_the_paths_of_the_sandbox(ran):
     assert "/box" not in words(crash) + words(typo)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.languages("c")
 def test_an_included_grader_is_compiled_with_the_program_and_its_lines_are_no_links(lesson, ran):
     grader = '#include <stdio.h>\nint add(int, int);\nint main() { int a, b; scanf("%d %d", &a, &b); printf("%d\\n", add(a, b)); }\n'
@@ -78,6 +82,7 @@ def test_an_included_grader_is_compiled_with_the_program_and_its_lines_are_no_li
     assert set(texts(ran("\nint add(int a, int b) { return c; }", **in_c), "[data-line]")) == {"./submitted.c:2"}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("files", [STANDARD, SUM | {"output_validator/check.py": VALIDATOR}], ids=["standard-io", "icpc"])
 def test_a_checker_judges_the_samples_and_never_gets_own_input(lesson, ran, files):
     lesson.add(files)
@@ -87,6 +92,7 @@ def test_a_checker_judges_the_samples_and_never_gets_own_input(lesson, ran, file
     assert texts(ran(ADD, own="5 6", problem="B"), "[data-summary], [data-output]") == ["Finished", "11"]
 
 
+@pytest.mark.exhaustive
 def test_a_sample_that_the_page_hides_behind_another_text_is_not_run(lesson, ran):
     lesson.add(SUM | {"data/sample/1.in": SECRET, "data/sample/1.in.statement": "two numbers\n"})
 
@@ -96,6 +102,7 @@ def test_a_sample_that_the_page_hides_behind_another_text_is_not_run(lesson, ran
     assert "Samples that were not run: 1" in words(page)
 
 
+@pytest.mark.exhaustive
 def test_a_run_is_short_whatever_the_problem_allows(lesson, ran, monkeypatch):
     lesson.add(SUM | {"problem.yaml": SUM["problem.yaml"].replace("time_limit: 1", "time_limit: 600")})
     monkeypatch.setattr("runners.agent.jobs.team_run.transcript.LONGEST_MS", 200)

@@ -10,7 +10,6 @@ from contests.site import board_pages
 from contests.standings.compute import Scoring
 from tests.factories import ParticipantFactory
 from tests.support.ledger import damage
-from tests.support.levels import first_in_gate
 from tests.support.reading import elements, links, texts, words
 
 BOARD, JURY = "/contests/cup/scoreboard", "/admin/contest/cup/scoreboard/"
@@ -35,7 +34,7 @@ def large(cup, monkeypatch):
     return cup
 
 
-@first_in_gate(("role", "address"), [(Role.PUBLIC, BOARD), (Role.JURY, JURY)])
+@pytest.mark.parametrize(("role", "address"), [(Role.PUBLIC, BOARD), (Role.JURY, JURY)])
 def test_pages_and_search_keep_the_places_of_the_whole_board(large, role, address):
     client = large.browser(role)
     second, found = client.get(address, {"page": 2}), client.get(address, {"q": " FUCH "})
@@ -93,7 +92,7 @@ def test_tied_teams_stand_in_the_order_of_their_universities(cup):
     assert texts(Client().get(BOARD, {"q": "ecole"}), ".from") == ["École du Lac · FRA"]
 
 
-@first_in_gate(("later", "times"), [("0:41:30", ["0:41:07", "0:41:30"]), ("0:41:07.5", ["0:41:07.250", "0:41:07.500"])])
+@pytest.mark.parametrize(("later", "times"), [("0:41:30", ["0:41:07", "0:41:30"]), ("0:41:07.5", ["0:41:07.250", "0:41:07.500"])])
 def test_where_points_and_time_decide_both_are_shown_as_exactly_as_they_decide(cup, later, times):
     cup.at("running")
     Activity.objects.update(scoring=Scoring.POINTS_AND_TIME)

@@ -12,7 +12,6 @@ from contests.scoreboard.submissions import points_of
 from contests.standings.compute import Scoring
 from judging.queue import exclude
 from tests.support.ledger import damage
-from tests.support.levels import first_in_gate
 from tests.support.reading import elements, links, texts, words
 
 
@@ -80,7 +79,7 @@ def test_a_pass_fail_problem_is_worth_the_points_of_its_dialog(cup, scoring):
 ICPC_RULES = ["solved more problems", "then the earlier last solved problem"]
 
 
-@first_in_gate(
+@pytest.mark.parametrize(
     ("chosen", "said", "not_said"),
     [
         ({}, [*ICPC_RULES, "Penalty: 20 minutes for each wrong try", "Compilation errors cost nothing"], ["points"]),

@@ -38,7 +38,6 @@ def imported(files):
     return client
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("scoring", "phase"), [("icpc", "before"), ("subtasks", "results shown"), ("points and time", "before")])
 def test_export_import_and_export_again_give_the_same(cup, jury, scoring, phase):
     cup.at(phase)
@@ -79,7 +78,6 @@ def test_the_ids_of_another_system_are_kept_unless_they_are_invalid(transactiona
     assert "problems/Oak_1/Oak_1.zip" in files
 
 
-@pytest.mark.exhaustive
 def test_an_export_has_the_results_of_the_freeze_and_can_be_shadowed(cup, jury, second, tmp_path):
     cup.at("frozen")
     cup.judged(cup.ravens, "Accepted")

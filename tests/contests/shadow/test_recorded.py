@@ -16,8 +16,6 @@ from tests.support.dropping import archive, under
 from tests.support.reading import attributes, texts, words
 from tests.support.site import Cup
 
-pytestmark = pytest.mark.exhaustive
-
 PAGE = "/admin/contest/second/shadow/"
 SETUP = [
     ("contest", {"id": "final", "start_time": "2020-03-01T10:00:00.000+01", "duration": "5:00:00", "penalty_time": 10}),
@@ -54,6 +52,7 @@ def follow(second, tmp_path):
     return run
 
 
+@pytest.mark.exhaustive
 def test_a_difference_shows_in_verdicts_ranks_and_awards_and_is_checked(follow, cup, jury):
     events = [*SETUP, sent("a"), judged("a", "NO"), sent("b", at="0:20:00"), judged("b", "AC", max_run_time=0.98)]
     events += [sent("c", "2", "0:40:00"), judged("c", "AC"), judged("c", "WA", current=False), sent("d", "9"), sent("e", at="5:00:00")]
@@ -100,6 +99,7 @@ def test_equal_verdicts_with_other_results_are_a_difference_in_scoring(follow, c
     assert texts(page, "#awards td") == ["First to solve problem A", "#2 Möwen", "#1 Owls", "scoring"]
 
 
+@pytest.mark.exhaustive
 def test_a_scoreboard_that_is_older_than_the_feed_is_no_difference(follow, cup, jury):
     rows = [{"rank": 1, "team_id": "1", "score": {"num_solved": 1, "total_time": 10}}, {"rank": 2, "team_id": "2", "score": {}}]
     events = [*SETUP, sent("a"), judged("a", "AC", end_time="2020-03-01T09:11:00Z")]
@@ -113,7 +113,6 @@ def test_a_scoreboard_that_is_older_than_the_feed_is_no_difference(follow, cup, 
     assert texts(jury.get(PAGE), "#ranks td")[3::4] == ["scoring", "scoring"]
 
 
-@pytest.mark.gate
 def test_a_package_without_a_feed_can_have_yaml_and_odd_names(follow, second):
     contest = "id: final\nstart_time: 2020-03-01T10:00:00+01:00\nduration: 5:00:00\npenalty_time: 7\n"
     yaml = {"contest.yaml": contest, "problems.yaml": "- {id: zebra, label: A}"}
@@ -128,7 +127,6 @@ def test_a_package_without_a_feed_can_have_yaml_and_odd_names(follow, second):
     assert "1 of 2 submissions taken" in output
 
 
-@pytest.mark.gate
 def test_teams_that_domjudge_ranks_apart_are_guests(follow, second):
     orders = {"system": {"sortorder": 0, "hidden": True}, "students": {"sortorder": 1}, "firms": {"sortorder": 2}, "north": {}}
     groups = [("groups", {"id": key, "name": key, **more}) for key, more in orders.items()]
@@ -139,7 +137,6 @@ def test_teams_that_domjudge_ranks_apart_are_guests(follow, second):
     assert dict(second.participants.values_list("name", "ranked")) == {"system": False, "students": True, "firms": False, "north": True}
 
 
-@pytest.mark.gate
 def test_a_replaced_problem_that_stays_in_the_feed_does_not_take_the_letter(follow):
     output = follow(feed([*SETUP, ("problems", {"id": "old-zebra", "label": "A"}), sent("a")]))
 
@@ -147,6 +144,7 @@ def test_a_replaced_problem_that_stays_in_the_feed_does_not_take_the_letter(foll
     assert "1 of 1 submission taken" in output
 
 
+@pytest.mark.exhaustive
 def test_deleted_and_changed_submissions_are_followed_in_old_and_new_feeds(follow):
     counted = Submission.objects.filter(excluded_at=None).values_list("created_at__minute", flat=True)
     old = feed([("contests", SETUP[0][1]), *SETUP[1:], sent("a", entry_point="other.py")], op="create", id="7")
@@ -164,6 +162,7 @@ def test_deleted_and_changed_submissions_are_followed_in_old_and_new_feeds(follo
     assert [one.files.first().file_name for one in Submission.objects.order_by("number")] == ["other.py", "main.py"]
 
 
+@pytest.mark.exhaustive
 def test_what_cannot_be_used_is_named_and_tried_again(follow, jury):
     text = feed([*SETUP, sent("a", language_id="snake"), sent("b", "3"), sent("c", at="soon"), sent("../a"), sent("d", note="\0")])
     assert "1 of 5 submissions taken" in follow(text + "[1]\n")
@@ -179,6 +178,7 @@ def test_what_cannot_be_used_is_named_and_tried_again(follow, jury):
     assert len(texts(jury.get(PAGE), "#warnings p")) == 2
 
 
+@pytest.mark.exhaustive
 def test_a_shadow_is_never_mixed_with_another_contest(follow, cup, second, jury):
     cup.sent(cup.otters)
     with pytest.raises(CommandError, match="submissions of its own"):
@@ -205,6 +205,7 @@ def test_a_shadow_is_never_mixed_with_another_contest(follow, cup, second, jury)
     assert "Owls" not in words(jury.get(PAGE)) + str(list(ShadowObject.objects.values()))
 
 
+@pytest.mark.exhaustive
 def test_the_primary_does_not_bring_an_erased_team_back(follow, second, jury):
     events = feed([*SETUP, sent("a"), judged("a", "AC"), sent("b", "2")])
     follow(events)
@@ -217,7 +218,6 @@ def test_the_primary_does_not_bring_an_erased_team_back(follow, second, jury):
     assert "Owls" not in words(jury.get(PAGE)) + str(list(ShadowObject.objects.values()))
 
 
-@pytest.mark.gate
 def test_points_are_compared_as_they_count_and_written_in_full(follow, second, cup, jury):
     contest = ("contest", SETUP[0][1] | {"scoreboard_type": "score"})
     events = [contest, *SETUP[1:], sent("a"), judged("a", "AC", score=1234567), sent("b", "2"), judged("b", "WA", score=5)]

@@ -37,7 +37,6 @@ def test_no_page_is_public_after_a_login(cup, role):
         assert answer["Cache-Control"].startswith(("private", "no-store")), path
 
 
-@pytest.mark.exhaustive
 def test_a_browser_may_store_nothing_that_it_got_after_a_login_but_pictures_and_styles(cup):
     cup.at("running")
     sent = cup.sent(cup.ravens)

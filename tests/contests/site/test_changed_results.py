@@ -12,7 +12,6 @@ from contests.models import Activity, ContestOptions
 from contests.submissions import rulings
 from judging import queue, rejudging
 from tests.factories import logged_in
-from tests.support.levels import first_in_gate
 from tests.support.reading import attributes, texts, words
 
 JURY = {"by": "user:1", "reason": "New tests"}
@@ -39,7 +38,6 @@ def judge_again(cup, sent, verdict, **result):
     cup.judge(verdict, **result)
 
 
-@pytest.mark.exhaustive
 def test_an_applied_rejudging_is_news_until_it_is_read_and_so_is_its_undoing(cup, team):
     sent = cup.judged(cup.ravens, "Accepted")
     held = rejudging.begin([sent.id], by="user:1", wanted=rejudging.Wanted("New tests", aside=True))
@@ -93,7 +91,7 @@ def test_other_points_are_news_only_where_points_decide(cup, team):
     assert news(team) == ["Your result for A has changed. 20 of 100 points"]
 
 
-@first_in_gate("hidden_by", ["an exam", "the times", "simpler verdicts"])
+@pytest.mark.parametrize("hidden_by", ["an exam", "the times", "simpler verdicts"])
 def test_what_the_team_may_not_know_is_no_news(cup, team, hidden_by):
     sent = cup.judged(cup.ravens, "Memory limit exceeded")
     judge_again(cup, sent, "Runtime error")

@@ -16,7 +16,6 @@ from contests.publishing.standings import digest
 from contests.standings.compute import NO_TIME
 from judging.ledger.audit import audit
 from tests.factories import ActivityFactory, ParticipantFactory
-from tests.support.levels import first_in_gate
 from tests.support.reading import attributes, links, words
 from tests.support.site import HOUR
 
@@ -31,7 +30,9 @@ def test_a_running_contest_leads_to_its_scoreboard_and_a_team_to_its_own_page(cu
     assert ("My contest" in words(page)) is own
 
 
-@first_in_gate(("verdict", "thaw", "named"), [("Accepted", HOUR, False), ("Accepted", NO_TIME, True), ("Wrong answer", NO_TIME, False)])
+@pytest.mark.parametrize(
+    ("verdict", "thaw", "named"), [("Accepted", HOUR, False), ("Accepted", NO_TIME, True), ("Wrong answer", NO_TIME, False)]
+)
 def test_a_past_contest_names_its_winner_once_results_are_shown(cup, verdict, thaw, named):
     cup.at("running")
     cup.judged(cup.ravens, verdict)
@@ -50,7 +51,6 @@ def test_a_past_contest_names_its_winner_once_results_are_shown(cup, verdict, th
     assert "Won by" not in cup.browser(Role.PUBLIC).get("/").content.decode()
 
 
-@pytest.mark.exhaustive
 def test_results_that_changed_after_they_were_published_are_not_called_final(cup):
     cup.at("running")
     sent = cup.judged(cup.ravens, "Accepted")

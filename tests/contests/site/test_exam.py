@@ -46,7 +46,6 @@ def title_of(browser, sent):
     return texts(browser.get(f"/contests/cup/submissions/{sent.id}"), "h1")[0]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("scoring", [Scoring.ICPC, Scoring.BEST])
 def test_a_right_and_a_wrong_program_look_alike_until_the_end(cup, clock, scoring):
     cup.activity.scoring = scoring

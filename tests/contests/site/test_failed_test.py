@@ -70,7 +70,6 @@ def collected(cup, submissions):
     return found
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("names_the_test", [True, False])
 def test_a_pupil_collects_only_one_secret_test_while_the_work_counts(cup, names_the_test):
     cup.at("running")
@@ -94,7 +93,6 @@ def test_a_pupil_collects_only_one_secret_test_while_the_work_counts(cup, names_
     assert collected(cup, sent) == ["1", "3", "", "", "3", "1"]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.box
 def test_only_this_level_shows_the_first_failed_test(cup, really_judged):
     address = really_judged(SUM_OF_ABSOLUTES, Feedback.FAILED_TEST)
@@ -116,7 +114,6 @@ def test_only_this_level_shows_the_first_failed_test(cup, really_judged):
     assert error.endswith("unsupported operand type(s) for +=: 'int' and 'str'")
 
 
-@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize(
     ("files", "yaml", "shown"),
@@ -167,7 +164,6 @@ def test_a_beginner_reads_that_a_prompt_is_output_too(expected, output, has_hint
     assert ("Print only the result" in sentence) is has_hint
 
 
-@pytest.mark.exhaustive
 @pytest.mark.box
 def test_only_the_jury_reads_a_failed_dialogue(cup, really_judged):
     files = SUM_OF_NUMBERS | {VALIDATOR: INTERACTOR}

@@ -3,11 +3,12 @@
 import json
 from datetime import timedelta
 
+import pytest
+
 from contests.access import Role
 from contests.clarifications import questions as clarifications
 from contests.models import Activity, ContestOptions
 from tests.support.contest_api import Tool
-from tests.support.levels import first_in_gate
 from tests.support.reading import texts, words
 from tests.support.site import judged_with
 
@@ -24,7 +25,7 @@ def test_lists_show_the_contest_minute_where_time_counts(cup):
     assert texts(team.get("/contests/cup"), ".sent-at small") == []
 
 
-@first_in_gate(
+@pytest.mark.parametrize(
     ("exact", "simple", "codes"),
     [("Memory limit exceeded", "Runtime error", ("MLE", "RTE")), ("Output limit exceeded", "Wrong answer", ("OLE", "WA"))],
 )

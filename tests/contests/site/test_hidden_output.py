@@ -19,7 +19,6 @@ from judging.models import present_version
 from tests import factories
 from tests.support import dropping
 from tests.support.holds import leave_out_trials
-from tests.support.levels import first_in_gate
 from tests.support.reading import texts, words
 from tests.support.runs import ADD, SUM
 
@@ -62,7 +61,6 @@ def submitted(lesson, *, compilation):
     return f"/contests/school/submissions/{lesson.contest.submissions.order_by('number').last().id}"
 
 
-@pytest.mark.exhaustive
 def test_the_mark_hides_output_and_messages_of_earlier_submissions_at_every_level(lesson, graded, jury):
     failed, warned = (submitted(lesson, compilation=status) for status in ("failed", "ok"))
     assert words(lesson.browser.get(failed)).count(SECRET) == 5
@@ -80,8 +78,8 @@ def test_the_mark_hides_output_and_messages_of_earlier_submissions_at_every_leve
             assert SECRET not in answer.content.decode(), (level, address)
 
 
-@first_in_gate("own", [None, "1 2\n"])
-@first_in_gate("compilation", ["ok", "failed"])
+@pytest.mark.parametrize("own", [None, "1 2\n"])
+@pytest.mark.parametrize("compilation", ["ok", "failed"])
 def test_the_mark_hides_them_in_a_run(lesson, graded, own, compilation):
     address = lesson.start(own=own, problem="B", page="B")
     test = {"sample": None if own else 1, "status": "Runtime error", "reason": SECRET, "output": stream(SECRET), "error": stream(SECRET)}
@@ -123,7 +121,6 @@ def test_the_jurys_page_says_that_teams_can_read_included_files(lesson, graded, 
     assert said("B").startswith("Teams can read")
 
 
-@pytest.mark.exhaustive
 def test_the_mark_goes_along_with_the_problem(lesson, graded, jury):
     hidden_output.mark(graded)
     copy, from_library, dropped = (factories.RoundFactory() for _ in range(3))
@@ -140,7 +137,7 @@ def test_the_mark_goes_along_with_the_problem(lesson, graded, jury):
         assert [problem.slug for problem in marked] == ["B"]
 
 
-@first_in_gate(("download", "is_hidden"), [("a sample grader", True), (f"{SECRET} = 1\n", False)])
+@pytest.mark.parametrize(("download", "is_hidden"), [("a sample grader", True), (f"{SECRET} = 1\n", False)])
 def test_a_new_problem_hides_output_unless_teams_can_download_its_grader(db, download, is_hidden):
     files = SUM | {"include/python3/grader.py": f"{SECRET} = 1\n", "attachments/grader.py": download}
 

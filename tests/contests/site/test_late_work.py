@@ -49,7 +49,6 @@ def grades(jury):
     return {row["team"]: (row["points"], row["notes"]) for row in csv.DictReader(io.StringIO(table))}
 
 
-@pytest.mark.exhaustive
 def test_a_pupil_reads_the_rule_before_and_the_deduction_after(cup, jury, clock, tmp_path):
     assert change_part(cup, jury, late_days=3, late_percent=10).says("Late work counts until .*, and loses 10% for each begun day")
     pupil = cup.browser(Role.TEAM)
@@ -100,7 +99,6 @@ def test_after_the_last_day_work_is_practice_and_costs_that_day_if_it_is_counted
     assert grades(jury)["Ravens"] == ("100", "")
 
 
-@pytest.mark.exhaustive
 def test_the_dialog_says_whose_points_change_and_strands_no_late_work(cup, jury, clock):
     change_part(cup, jury, late_days=3, late_percent=10)
     solved(cup, cup.ravens)
@@ -113,7 +111,6 @@ def test_the_dialog_says_whose_points_change_and_strands_no_late_work(cup, jury,
     assert grades(jury)["Ravens"][0] == "100"
 
 
-@pytest.mark.exhaustive
 def test_terms_must_be_whole_and_stay_unless_they_are_sent(cup, jury):
     first = cup.activity.rounds.get()
     RoundFactory(activity=cup.activity, title="Second", position=2)

@@ -6,6 +6,8 @@ from django.contrib.auth.models import Group, User
 from django.test import Client
 
 from contests.accounts import registration
+from contests.accounts.openid import account_of
+from contests.models import RegistrationMode
 from contests.site.accounts import openid
 from tests.factories import UserFactory, logged_in
 from tests.support.openid_provider import provider, with_provider
@@ -13,7 +15,7 @@ from tests.support.reading import links, words
 
 __all__ = ["provider", "with_provider"]
 
-pytestmark = [pytest.mark.django_db, pytest.mark.filterwarnings("ignore::DeprecationWarning"), pytest.mark.exhaustive]
+pytestmark = [pytest.mark.django_db, pytest.mark.filterwarnings("ignore::DeprecationWarning")]
 
 
 def way_back(client, provider, *, target="", action="", **changed) -> str:
@@ -46,7 +48,7 @@ def test_an_account_of_the_same_name_is_not_taken_over(client, provider):
     assert user.username.startswith("heron-")
 
 
-@pytest.mark.parametrize("change", [{"is_staff": True}, {"is_active": False}])
+@pytest.mark.parametrize("change", [{"is_staff": True}, {"is_superuser": True}, {"is_active": False}])
 def test_operators_and_accounts_that_are_switched_off_stay_out(client, provider, change):
     client.get(way_back(client, provider))
     client.logout()
@@ -56,11 +58,35 @@ def test_operators_and_accounts_that_are_switched_off_stay_out(client, provider,
     assert not is_logged_in(client)
 
 
-def test_approval_applies_to_the_provider_too(client, provider):
-    registration.set_mode("approval")
+@pytest.mark.parametrize("mode", RegistrationMode)
+def test_a_new_account_waits_for_approval_if_registering_needs_approval_or_a_code(client, provider, mode):
+    registration.set_mode(mode)
+    must_wait = mode in ("approval", "code")
 
-    assert "waits for approval" in words(client.get(way_back(client, provider)))
-    assert not is_logged_in(client)
+    page = client.get(way_back(client, provider))
+
+    assert ("waits for approval" in words(page)) is must_wait
+    assert is_logged_in(client) is not must_wait
+    assert registration.awaiting_approval().count() == must_wait
+
+
+def test_only_issuer_and_subject_together_lead_to_an_account():
+    people = [("https://a.example", "1"), ("https://a.example", "2"), ("https://b.example", "1")]
+    claims = [{"iss": issuer, "sub": subject, "preferred_username": "heron"} for issuer, subject in people]
+
+    accounts = [account_of(each) for each in claims]
+
+    assert len(set(accounts)) == len(people)
+    assert [account_of(each) for each in claims] == accounts
+
+
+def test_the_request_uses_pkce_and_another_site_is_no_target(client, provider):
+    asked = httpx.URL(client.get("/login/openid").url).params
+    assert (asked["code_challenge_method"], asked["scope"]) == ("S256", "openid profile")
+
+    answer = client.get(way_back(client, provider, target="https://elsewhere.example/"), follow=True)
+
+    assert not any(address.startswith("https://elsewhere") for address, _ in answer.redirect_chain)
 
 
 def test_only_the_answer_to_this_browser_s_own_request_logs_in(client, provider):
@@ -77,7 +103,6 @@ def test_a_wrong_issuer_is_a_refusal_and_none_is_no_page(client, settings):
     assert client.get("/login/openid").status_code == 404
 
 
-@pytest.mark.gate
 def test_after_a_logout_the_provider_must_ask_who_is_there(client, provider):
     def prompt():
         return httpx.URL(client.get("/login/openid").url).params.get("prompt")
@@ -101,7 +126,6 @@ def test_a_secret_with_a_plus_is_sent_in_the_form(client, provider, settings):
     assert openid._client(**settings.OPENID).client_kwargs["token_endpoint_auth_method"] == "client_secret_post"
 
 
-@pytest.mark.gate
 def test_a_role_locks_nobody_out_unasked(client, provider):
     client.get(way_back(client, provider))
     account = User.objects.get()

@@ -14,7 +14,7 @@ from contests.accounts import registration
 from contests.site.accounts import openid
 from tests.support.reading import words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.filterwarnings("ignore::DeprecationWarning"), pytest.mark.exhaustive]
+pytestmark = [pytest.mark.django_db, pytest.mark.filterwarnings("ignore::DeprecationWarning")]
 
 HERON = {"sub": "4711", "preferred_username": "heron", "name": "Grey Heron"}
 

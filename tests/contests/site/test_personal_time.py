@@ -20,7 +20,6 @@ from contests.submissions.erase import erase_participant, reset_rehearsal
 from judging.ledger.audit import audit
 from judging.queue.exclude import include
 from tests.support.checker import checked
-from tests.support.levels import first_in_gate
 from tests.support.parts import give_extra_time
 from tests.support.reading import texts, words
 
@@ -207,7 +206,7 @@ def test_practice_uses_up_no_try(cup, clock):
     assert not cup.sent(cup.ravens).late
 
 
-@first_in_gate(("scoring", "tries", "is_shown"), [("icpc", None, False), ("best", 5, False), ("best", None, True)])
+@pytest.mark.parametrize(("scoring", "tries", "is_shown"), [("icpc", None, False), ("best", 5, False), ("best", None, True)])
 def test_a_team_that_has_finished_cannot_save_tries_for_the_others(cup, clock, scoring, tries, is_shown):
     allow_practice(cup, scoring=scoring, tries=tries)
     cup.use_windows(60, started=(cup.ravens,))

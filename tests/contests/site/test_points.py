@@ -39,7 +39,7 @@ from tests.support.dropping import archive, drop
 from tests.support.holds import leave_out_trials
 from tests.support.reading import words
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 PASS_FAIL = {
     "problem.yaml": "problem_format_version: 2025-09\nname: Sum\nlimits: {time_limit: 1}\n",
@@ -194,7 +194,6 @@ def test_an_upgrade_names_who_had_a_hundred_points_for_one_and_published_results
     assert audit().result == AuditResult.EQUAL
 
 
-@pytest.mark.gate
 def test_points_by_hand_follow_the_points_of_a_pass_fail_problem():
     olympiad = Olympiad(PASS_FAIL)
     olympiad.set_verdict(olympiad.scores(olympiad.otters, 0, most=1), "Partial", "25")
@@ -205,7 +204,6 @@ def test_points_by_hand_follow_the_points_of_a_pass_fail_problem():
         assert olympiad.points == {"Voles": points, "Otters": points / 4}
 
 
-@pytest.mark.gate
 def test_points_by_hand_are_checked_against_the_subtasks_before_anything_is_judged():
     olympiad = Olympiad(with_subtasks(small=20, large=40))
     sent = olympiad.scores(olympiad.otters, score=0, most=60)
@@ -221,7 +219,6 @@ def test_points_by_hand_are_checked_against_the_subtasks_before_anything_is_judg
     assert list(olympiad.board.table.first.values()) == [str(olympiad.otters.id)]
 
 
-@pytest.mark.gate
 def test_a_problem_without_a_highest_score_says_so_and_bounds_nothing():
     settings = {"problem.yaml": PASS_FAIL["problem.yaml"] + "type: scoring\n", "data/secret/test_group.yaml": "max_score: unbounded\n"}
     olympiad = Olympiad(PASS_FAIL | settings | {"output_validator/check.py": "raise SystemExit(42)\n"})
@@ -236,7 +233,6 @@ def test_a_problem_without_a_highest_score_says_so_and_bounds_nothing():
     assert olympiad.board.table.first == {}
 
 
-@pytest.mark.gate
 def test_a_contests_own_groups_replace_the_facts():
     olympiad = Olympiad(with_subtasks(small=40, large=60))
     olympiad.scores(olympiad.otters, 100, 0, most=200)

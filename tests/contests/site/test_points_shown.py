@@ -11,7 +11,6 @@ from judging import queue
 from judging.models import ProblemVersion, Rejudging, VersionFacts
 from judging.queue import Report
 from tests import factories
-from tests.support.levels import first_in_gate
 from tests.support.reading import texts, words
 
 DESK = "/admin/contest/cup/"
@@ -66,7 +65,6 @@ def api_points(team, sent):
     return told.get("points"), told.get("maxPoints")
 
 
-@pytest.mark.exhaustive
 def test_a_verdict_by_hand_follows_the_worth_of_its_problem(cup, team, jury):
     gives(1)
     solved, full, part = (judged(cup, verdict, score, 1) for verdict, score in (("Accepted", 1), ("Wrong answer", 0), ("Wrong answer", 0)))
@@ -82,7 +80,7 @@ def test_a_verdict_by_hand_follows_the_worth_of_its_problem(cup, team, jury):
     assert "2.5 of 10, set by hand" in words(jury.get(f"{DESK}submissions/"))
 
 
-@first_in_gate(
+@pytest.mark.parametrize(
     "case", [(1234567, 10_000_000, "1234567", "10000000"), (100 / 3, 100, "33.33", "100"), (sum([100 / 7] * 7), 100, "100", "100")]
 )
 def test_points_are_written_alike_on_every_page(cup, team, jury, case):
@@ -158,7 +156,7 @@ def test_the_submission_that_completes_a_problem_is_the_first_to_solve_it(cup, t
     assert ["first to solve" in words(own_page(team, sent)) for sent in (first, second, whole)] == [False, True, False]
 
 
-@first_in_gate("is_overruled", [False, True])
+@pytest.mark.parametrize("is_overruled", [False, True])
 def test_a_rejudging_names_the_points_that_change_in_the_ranking(cup, team, jury, is_overruled):
     gives(1)
     sent = judged(cup, "Accepted", 1, 1)

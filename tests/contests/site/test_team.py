@@ -68,7 +68,7 @@ def test_a_file_alone_is_enough_and_a_double_click_sends_once(team):
     assert "Queued" in words(answer)
 
 
-@first_in_gate(
+@pytest.mark.parametrize(
     ("others", "language", "shown"),
     [(0, "en", "Queued, next in line"), (1, "en", "Queued, 2nd in line"), (1, "de", "an 2. Stelle"), (1, "es", "2º en la fila")],
 )
@@ -162,7 +162,7 @@ def test_whoever_goes_back_and_sends_something_else_has_sent_two(team):
     assert Submission.objects.count() == 2
 
 
-@first_in_gate(
+@pytest.mark.parametrize(
     ("name", "letter"),
     [("B.py", "B"), ("b2.py", "B"), ("zebra_final.py", "A"), ("DRIFT-ICE.py", "B"), ("ice.py", ""), ("my_drift.py", ""), ("2.py", "")],
 )
@@ -349,7 +349,7 @@ def test_a_file_named_for_another_problem_is_asked_about_and_its_text_is_kept(cu
     assert Submission.objects.get().files.get().file_name == "B2.py"
 
 
-@first_in_gate(
+@pytest.mark.parametrize(
     ("verdict", "props", "shown"),
     [
         ("Accepted", {}, "Accepted"),

@@ -16,7 +16,7 @@ from tests.support.reading import links, words
 from tests.support.tasks import run_tasks
 from tests.support.writing import Form
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
+pytestmark = pytest.mark.django_db(transaction=True)
 PROBLEMS, SETTINGS = "/admin/contest/cup/problems/", "/admin/contest/cup/settings/"
 SOLUTION = "print(input())  # <b>gerbil</b>"
 HOUR = timedelta(hours=1)
@@ -51,6 +51,7 @@ def reads_solution(pupil) -> bool:
     return "<b>gerbil</b>" in words(answer)
 
 
+@pytest.mark.exhaustive
 def test_the_switch_asks_first_and_then_shows_the_solution(teacher, pupil):
     form = OpenForm(teacher, SETTINGS)
 
@@ -74,6 +75,7 @@ def test_it_waits_for_another_pupil_and_for_a_later_week_with_the_same_problem(c
     assert not reads_solution(pupil)
 
 
+@pytest.mark.exhaustive
 def test_each_extension_warns_after_it_was_read(contest, teacher, pupil):
     ContestOptions.objects.update(model_solutions=True)
     assert reads_solution(pupil)
@@ -87,6 +89,7 @@ def test_each_extension_warns_after_it_was_read(contest, teacher, pupil):
         assert not reads_solution(pupil)
 
 
+@pytest.mark.exhaustive
 def test_an_edit_that_adds_a_solution_to_a_past_week_asks_first(teacher, pupil):
     Form(teacher, f"{PROBLEMS}A/edit").fill(solution="").save()
     ContestOptions.objects.update(model_solutions=True)
@@ -98,6 +101,7 @@ def test_an_edit_that_adds_a_solution_to_a_past_week_asks_first(teacher, pupil):
     assert reads_solution(pupil)
 
 
+@pytest.mark.exhaustive
 def test_a_new_problem_in_a_past_week_asks_before_it_shows_its_solution(contest, teacher):
     ContestOptions.objects.update(model_solutions=True)
     form = Form(teacher, f"{PROBLEMS}write").fill(title="New", solution=SOLUTION).row(1, input="2", output="2")
@@ -108,6 +112,7 @@ def test_a_new_problem_in_a_past_week_asks_before_it_shows_its_solution(contest,
     assert Assignment.objects.count() == 2
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("effect", ["can then see the model solution of problem “Pears”", "does not cover problem “Pears”"])
 def test_dropped_problems_ask_too_and_only_once(contest, teacher, pupil, effect):
     if "solution" in effect:

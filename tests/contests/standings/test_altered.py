@@ -1,8 +1,13 @@
 """The server itself publishes an altered document, so the ledger has its digest. The checker still names the difference."""
 
 import json
+import re
 from concurrent.futures import ThreadPoolExecutor
+from copy import deepcopy
 from datetime import timedelta
+from functools import reduce
+from itertools import chain
+from operator import getitem
 from threading import Event
 from unittest.mock import patch
 
@@ -11,12 +16,15 @@ from django.db import connection, connections, transaction
 
 from config.shared.database import database_now
 from contests import publishing
-from contests.models import Activity, Assignment, Override, Participant, Publication
+from contests.models import Activity, Assignment, Override, Publication
 from contests.pools.routing import assign
 from contests.problems.sharing import unshare
 from contests.publishing import new_publication
 from contests.publishing.standings import as_version_1, as_version_2
 from contests.standings import Scoring
+from contests.standings.check import check
+from contests.standings.members import ADDED
+from contests.standings.proved import Difference, read_ledger
 from contests.standings.published import moment
 from contests.submissions import rulings
 from contests.submissions.erase import erase_participant
@@ -27,7 +35,6 @@ from judging.queue import NewSubmission, exclude
 from judging.text import instant
 from tests import factories
 from tests.support.checker import checked, publish, publish_altered
-from tests.support.levels import first_in_gate
 
 BY = {"by": "user:1", "reason": "the jury's decision"}
 EQUAL = "equal: 2 teams, 2 submissions\n"
@@ -160,39 +167,139 @@ def test_a_submission_cannot_be_left_out_of_the_anchor_too(olympiad, tmp_path):
     assert "is missing from the results" in checked(document, tmp_path)
 
 
-def first(kind, **members):
-    return lambda it: it[kind][0].update(members)
-
-
-ALTERED = {
-    "the format is published as": lambda it: it.update(format="results"),
-    "the title is published as Autumn cup": lambda it: it.update(title="Autumn cup"),
-    "do not give the published anchor": lambda it: it.update(anchor="0" * 64),
-    "name an audit of 2999": lambda it: it.update(auditedAt="2999-01-01T00:00:00.000000Z"),
-    "the results are published despite []": lambda it: it.update(despite=[]),
-    "the team's name is published as Otters": first("results", name="Otters"),
-    "the state is published as voided": first("results", state="voided"),
-    "the attempt is published as 2": first("results", attempt=2),
-    "the problem's version is published as 7": first("results", version="7"),
-    "the list of subtask points is published as [100]": first("results", subtasks=[100]),
-    "the list of problems is published as ['1/A', '1/A']": lambda it: it["problems"].append(it["problems"][0]),
-    "the points of subtasks are missing or too many": lambda it: it["subtasks"].update(other=[1]),
-    "no member winner in the results": lambda it: it.update(winner="Otters"),
-    "no member bonus in the rules": lambda it: it["rules"].update(bonus=5),
-    "no member note in a team": first("teams", note="cheated"),
-    "the affiliation of Otters is published as": lambda it: [team.pop("affiliation") for team in it["teams"]],
+OTHER_ID, OTHER_TIME = "0198a4d2-7c1e-7b32-9d55-0123456789ab", "2001-01-01T00:00:00.000000Z"
+BY_DIGEST = "this is not the file that was published"
+FALSE_VALUES = {
+    "the results": {
+        "format": ("results", "the format is published as"),
+        "version": (2, "the list of teams with salts|this is not the file"),
+        "activity": ("other", "the contest other is not in the ledger"),
+        "title": ("Autumn cup", "the title is published as Autumn cup"),
+        "number": (7, "the ledger has no publication number 7"),
+        "at": (OTHER_TIME, "the results are dated 2001"),
+        "anchor": ("0" * 64, "do not give the published anchor"),
+        "auditedAt": ("2999-01-01T00:00:00.000000Z", "name an audit of 2999"),
+        "results": ([], "is missing from the results"),
+        "despite": ([], "the results are published despite"),
+        "rules": (lambda rules: rules | {"bonus": 5}, "no member bonus in the rules"),
+        "problems": (lambda problems: problems * 2, "the list of problems is published"),
+        "teams": (lambda teams: teams[1:], "the list of teams is published"),
+        "subtasks": ({"other": [1]}, "the points of subtasks are missing or too many"),
+        "standings": (lambda rows: rows[:1], "1 teams are published; 2 took part"),
+        "medals": (lambda medals: medals | {"tin": 1}, "no member tin in the medals"),
+        "awards": (lambda awards: awards[:-1], "an award is published as None"),
+        "salts": ({}, "the list of teams with salts"),
+    },
+    "the rules": {
+        "scoring": ("icpc", "the rule scoring"),
+        "startsAt": (OTHER_TIME, "the rule startsAt"),
+        "endsAt": (OTHER_TIME, "the rule endsAt"),
+        "penaltyMinutes": (7, "the rule penaltyMinutes"),
+        "compileErrorsCost": (lambda costs: not costs, "the rule compileErrorsCost"),
+        "removed": ([[OTHER_TIME, OTHER_TIME]], "the rule removed"),
+        "personal": ([{}], "personal time is published"),
+        "late": ([{}], "the rule for late work"),
+    },
+    "a problem": {
+        "id": ("1/Z", "the table of points"),
+        "title": ("Another", BY_DIGEST),
+        "points": ("7", "the table of points"),
+        # The ledger cannot contradict a version without facts. A later test has one with facts.
+        "version": (OTHER_ID, BY_DIGEST),
+        "versions": ({OTHER_ID: {}}, "the list of versions of problem 1/A"),
+        "scaled": (True, "whether problem 1/A is scaled"),
+        "earlierWorth": ({}, "the earlier worth of problem 1/A"),
+    },
+    "a team": {
+        "id": (OTHER_ID, "the list of teams is published"),
+        "name": ("Herons", "the name of Herons"),
+        "groups": (["Guests"], "the groups of"),
+        "ranked": (False, "whether it is ranked"),
+        "penaltyMinutes": (7, "the jury's penalty of"),
+        "affiliation": ("River school", "the affiliation of"),
+        "disqualified": (True, "the list of disqualified teams"),
+        "grades": ({"1/A": {}}, "the list of grades by hand"),
+    },
+    "a result": {
+        "submission": (OTHER_ID, "is not in the ledger"),
+        "participant": (OTHER_ID, "the team is published"),
+        "name": ("Otters", "the team's name is published as Otters"),
+        "round": (7, "the problem is published as 7/A"),
+        "problem": ("Z", "the problem is published as 1/Z"),
+        "sentAt": (OTHER_TIME, "the time of sending"),
+        "counts": (False, "whether it counts"),
+        "late": (True, "whether it was late"),
+        "state": ("voided", "the state is published as voided"),
+        "attempt": (2, "the attempt is published as 2"),
+        "job": (OTHER_ID, "the job that counts"),
+        "verdict": ("Wrong answer", "the verdict is published as Wrong answer"),
+        "score": ("7.0", "the score is published as 7.0"),
+        "maxScore": ("7.0", "the maximum score is published as 7.0"),
+        "byHand": (True, "whether the verdict was set by hand"),
+        "subtasks": ([100], "the list of subtask points"),
+        "version": ("7", "the problem's version is published as 7"),
+        "ownJudge": (True, "whether an own judge gave it"),
+        "measure": ("earlier", "the measure of its points"),
+    },
+    "the medals": dict.fromkeys(("gold", "silver", "bronze", "extraBronze"), (7, f"an award|{BY_DIGEST}")),
+}
+"""For each member: a false value or a function that makes one, and a pattern of the checker's answer."""
+PATHS = {
+    "the results": (),
+    "the rules": ("rules",),
+    "a problem": ("problems", 0),
+    "a team": ("teams", 0),
+    "a result": ("results", 0),
+    "the medals": ("medals",),
 }
 
 
-@pytest.mark.exhaustive
-def test_every_other_member_is_compared(olympiad, tmp_path, subtests):
-    Participant.objects.filter(name="Otters").update(affiliation="River school")
-    assert checked(publish(olympiad.activity), tmp_path) == EQUAL
-    for words, change in ALTERED.items():
-        with subtests.test(words):
-            said = checked(publish_altered(olympiad.activity, change), tmp_path)
-            assert said.startswith("different: ")
-            assert words in said
+@pytest.fixture
+def difference(olympiad, tmp_path):
+    """Return a function that changes one value of a published document, and returns the checker's answer."""
+    add_facts(ProblemVersion.objects.get(), 100)
+    honest = publish(olympiad.activity)
+    assert checked(honest, tmp_path) == EQUAL
+    ledger = read_ledger(tmp_path / "ledger.jsonl")
+
+    def after_changing(path, value):
+        *parents, member = path
+        document = deepcopy(honest)
+        holder = reduce(getitem, parents, document)
+        holder[member] = value(holder[member]) if callable(value) else value
+        with pytest.raises(Difference) as raised:
+            check(document, ledger, ledger.reports)
+        return str(raised.value)
+
+    return after_changing
+
+
+def test_every_member_is_compared(difference, subtests):
+    for kind, by_version in ADDED.items():
+        assert f"no member note in {kind}" in difference([*PATHS[kind], "note"], "cheated")
+        for member in chain(*by_version.values()):
+            with subtests.test(f"{member} of {kind}"):
+                value, answer = FALSE_VALUES[kind][member]
+                assert re.search(answer, difference([*PATHS[kind], member], value))
+
+
+def test_every_part_of_the_ranking_and_of_the_facts_is_compared(difference, olympiad):
+    for member, value in (("team", OTHER_ID), ("name", "Herons"), ("place", 2), ("solved", 7), ("score", "7.0"), ("time", 7)):
+        assert "by the rules it is Ravens" in difference(["standings", 0, member], value)
+    cell = ["standings", 0, "problems", "1/A"]
+    assert "by the rules it is Ravens" in difference([*cell, "score"], "99.99")
+    assert "impossible points: Ravens has 100.5 of 100" in difference([*cell, "score"], "100.5")
+    assert "an award is published" in difference(["awards", 0, "teams"], [OTHER_ID])
+
+    facts = ["problems", 0, "versions", str(ProblemVersion.objects.get().id)]
+    assert "version 1 of problem 1/A" in difference([*facts, "maxScore"], "7.0")
+    assert "version 1 of problem 1/A" in difference([*facts, "subtasks", 0, "points"], "7.0")
+
+    salts = ["salts", str(olympiad.ravens.id)]
+    assert "the list of salts of Ravens" in difference([*salts, "email"], "")
+    assert "a text with a malformed salt" in difference([*salts, "name"], lambda salt: f"{salt}R")
+    assert "listed twice or out of order" in difference(["results"], lambda results: results[::-1])
+    assert "listed twice or out of order" in difference(["results"], lambda results: [results[0], *results])
 
 
 def test_results_cannot_pass_for_final_although_the_row_says_the_same(olympiad, tmp_path):
@@ -211,7 +318,6 @@ def add_facts(version, *points):
     VersionFacts.objects.create(version=version, tests=len(points), max_score=sum(points), subtasks=subtasks)
 
 
-@pytest.mark.exhaustive
 def test_the_facts_of_versions_are_compared(olympiad, tmp_path, subtests):
     old = ProblemVersion.objects.get()
     olympiad.new_version()
@@ -280,7 +386,7 @@ IMPOSSIBLE = {
 }
 
 
-@first_in_gate("words", IMPOSSIBLE)
+@pytest.mark.parametrize("words", IMPOSSIBLE)
 def test_impossible_points_of_an_older_document_are_not_equal(cup, tmp_path, words):
     cup.activity.scoring = Scoring.SUBTASKS
     cup.at("running")
@@ -312,7 +418,6 @@ def test_subtasks_that_do_not_add_up_but_changed_no_cell_leave_an_older_document
     assert checked_as_of_release_3(cup, tmp_path).endswith(f"partly {EQUAL}")
 
 
-@pytest.mark.exhaustive
 def test_honest_results_still_check_after_everything_has_changed(olympiad, tmp_path, clock):
     unused = assign(olympiad.activity.rounds.get(), factories.ProblemFactory(), slug="B", config='{"limits":{"timeMs":5}}')
     lane = Assignment.objects.get(slug="A").lane_id

@@ -30,7 +30,6 @@ from tests import factories
 from tests.factories import ActivityFactory, RoundFactory, StaffFactory, UserFactory, logged_in
 from tests.support.checker import publish, publish_altered
 from tests.support.ledger import damage
-from tests.support.levels import first_in_gate
 from tests.support.reading import attributes, texts, words
 
 BY = {"by": "user:1", "reason": "the jury's decision"}
@@ -82,7 +81,7 @@ def follow_the_page(client, folder) -> tuple[int, str]:
     return run(texts(page, "pre")[0], folder)
 
 
-@first_in_gate("role", [Role.TEAM, Role.PUBLIC])
+@pytest.mark.parametrize("role", [Role.TEAM, Role.PUBLIC])
 def test_the_page_s_command_checks_everything_with_the_page_s_files(over, tmp_path, role):
     publish(over.activity)
 
@@ -92,7 +91,7 @@ def test_the_page_s_command_checks_everything_with_the_page_s_files(over, tmp_pa
     assert replay.main([str(tmp_path / "cup-ledger.jsonl"), "--anchor", str(tmp_path / "anchor")]) == 0
 
 
-@first_in_gate(("place", "points"), [(0, [0, 0, 40]), (1, [0, 40, 0]), (2, [0, 60, 40]), (2, [])])
+@pytest.mark.parametrize(("place", "points"), [(0, [0, 0, 40]), (1, [0, 40, 0]), (2, [0, 60, 40]), (2, [])])
 def test_other_points_of_subtasks_are_named_without_a_flag(over, tmp_path, place, points):
     publish_altered(over.activity, lambda it: it["subtasks"].update({it["results"][place]["job"]: points}))
 
@@ -128,7 +127,6 @@ def test_a_problem_that_hides_its_output_gives_readers_no_message_of_the_compile
     assert "warning about" not in reader.get(LEDGER).getvalue().decode()
 
 
-@pytest.mark.exhaustive
 def test_withheld_feedback_keeps_the_reports_with_the_jury_and_the_answer_says_so(over, tmp_path):
     ContestOptions.objects.update_or_create(activity=over.activity, defaults={"feedback": Feedback.VERDICT})
     publish(over.activity)
@@ -174,7 +172,7 @@ SECRETS = {
 }
 
 
-@first_in_gate("secret", SECRETS)
+@pytest.mark.parametrize("secret", SECRETS)
 def test_nobody_but_the_jury_gets_the_ledger_while_it_has_a_secret(over, secret):
     SECRETS[secret](over)
     publishing.check_log(over.activity.id)
@@ -186,7 +184,6 @@ def test_nobody_but_the_jury_gets_the_ledger_while_it_has_a_secret(over, secret)
         assert "ledger.jsonl" not in client.get(RESULTS).text
 
 
-@pytest.mark.exhaustive
 def test_the_ledger_comes_when_the_lease_has_ended_and_is_that_of_the_publication(over, tmp_path):
     being_judged(over)
     publish(over.activity)
@@ -249,7 +246,6 @@ def follow_the_jury_s_page(jury, folder) -> tuple[list[str], tuple[int, str]]:
     return names, run(command, folder)
 
 
-@pytest.mark.exhaustive
 def test_the_jury_gets_the_proof_under_final_results_and_in_everything(over, tmp_path):
     publish(over.activity)
     jury = over.browser(Role.JURY)
@@ -260,7 +256,6 @@ def test_the_jury_gets_the_proof_under_final_results_and_in_everything(over, tmp
     assert run("python3 check.pyz results.json ledger.jsonl", tmp_path / "all") == EQUAL
 
 
-@pytest.mark.exhaustive
 def test_every_file_of_results_that_no_longer_count_says_so_in_its_name(over, tmp_path):
     publish(over.activity)
     jury, public = over.browser(Role.JURY), over.browser(Role.PUBLIC)

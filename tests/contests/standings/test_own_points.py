@@ -213,7 +213,6 @@ def grade_address(course):
     return reverse("jury_grade", args=["course", team.id, Assignment.objects.get().lane_id])
 
 
-@pytest.mark.exhaustive
 def test_results_from_before_the_upgrade_count_against_the_recorded_worth(course, tmp_path):
     OwnJudge.objects.create(activity=course.contest, lane=Assignment.objects.get().lane, since=database_now())
     first = course.judge()["submissionId"]
@@ -242,7 +241,6 @@ def test_results_from_before_the_upgrade_count_against_the_recorded_worth(course
     assert "have changed since" in checked(published, tmp_path)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("change", "named"),
     [
@@ -256,7 +254,6 @@ def test_the_ledger_proves_which_rule_holds(course, tmp_path, change, named):
     assert named in checked(publish_altered(course.contest, change), tmp_path)
 
 
-@pytest.mark.exhaustive
 def test_a_rejection_solves_nothing_and_a_replaced_file_keeps_its_points(course, tmp_path):
     course.judge(verdict=WRONG, score=10, maxScore=10)
     assert course.cell() == (10, False)
@@ -270,7 +267,6 @@ def test_a_rejection_solves_nothing_and_a_replaced_file_keeps_its_points(course,
     assert checked(published, tmp_path).startswith("equal")
 
 
-@pytest.mark.exhaustive
 def test_a_grade_keeps_the_maximum_that_its_form_showed(course, tmp_path):
     course.judge(WRONG, score=0, maxScore=4)
     fields = opened(course, grade_address(course))
@@ -286,7 +282,6 @@ def test_a_grade_keeps_the_maximum_that_its_form_showed(course, tmp_path):
     assert checked(publish(course.contest), tmp_path).startswith("equal")
 
 
-@pytest.mark.exhaustive
 def test_a_grade_at_a_scaled_problem_gives_what_was_typed(course):
     course.judge(WRONG, score=0, maxScore=4)
     course.act("adjust", letter="A", color="#000000", points=100, is_scaled="on", reason="Shares")
@@ -297,7 +292,6 @@ def test_a_grade_at_a_scaled_problem_gives_what_was_typed(course):
     assert points(course) == 50
 
 
-@pytest.mark.exhaustive
 def test_a_verdict_out_of_the_points_keeps_its_share_and_has_no_limit(course, tmp_path):
     sent = course.judge(WRONG)["submissionId"]
     address = reverse("admin:judging_submission_set_verdict", args=[sent])
@@ -319,7 +313,6 @@ def exported_heading(course):
     return next(csv.reader(io.StringIO(course.jury.get("/admin/contest/course/grades.csv").getvalue().decode())))
 
 
-@pytest.mark.exhaustive
 def test_a_submission_is_shown_and_accepted_out_of_its_own_maximum(course, tmp_path):
     sent = course.judge(WRONG, score=2, maxScore=3)["submissionId"]
     rival_gets(course, WRONG, score=1, maxScore=700)
@@ -337,7 +330,6 @@ def test_a_submission_is_shown_and_accepted_out_of_its_own_maximum(course, tmp_p
     assert checked(publish(course.contest), tmp_path).startswith("equal")
 
 
-@pytest.mark.exhaustive
 def test_a_rivals_score_in_the_freeze_gives_no_points_by_hand(course):
     sent = course.judge(WRONG, score=0)["submissionId"]
     Activity.objects.update(freeze_at=database_now(), closes_at=database_now() + timedelta(hours=1))
@@ -349,7 +341,6 @@ def test_a_rivals_score_in_the_freeze_gives_no_points_by_hand(course):
     assert "730" not in words(course.team.get(reverse("scoreboard", args=["course"])))
 
 
-@pytest.mark.exhaustive
 def test_nothing_of_one_asks_no_question_and_leaves_a_grade_out_of_the_judges_maximum(course):
     course.judge("Compilation error", score=0, maxScore=1)
     rival_gets(course, OK, score=20, maxScore=20)
@@ -364,7 +355,6 @@ def test_nothing_of_one_asks_no_question_and_leaves_a_grade_out_of_the_judges_ma
     assert points(course) == 18
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("answer", "maximum"), [({}, 100), ({"out_of": "20"}, 20), ({"out_of": ""}, 20)])
 def test_a_grade_from_before_the_judge_named_a_maximum_shows_its_own_and_can_be_changed(course, answer, maximum):
     course.judge("Compilation error", score=0, maxScore=1)
@@ -379,7 +369,6 @@ def test_a_grade_from_before_the_judge_named_a_maximum_shows_its_own_and_can_be_
     assert ManualGrade.objects.values_list("points", "max_score", "note").get() == (18, maximum, "Well done")
 
 
-@pytest.mark.exhaustive
 def test_the_question_says_if_setting_the_points_cannot_change_the_maximum(course):
     rival_gets(course, OK, score=125)
     assert "comes from the judge" not in overview(course)
@@ -389,7 +378,6 @@ def test_the_question_says_if_setting_the_points_cannot_change_the_maximum(cours
     assert "count out of 20. That maximum comes from the judge, so setting the points does not change it." in overview(course)
 
 
-@pytest.mark.exhaustive
 def test_a_verdict_by_hand_does_not_take_away_the_maximum_that_the_judge_named(course):
     sent = course.judge(WRONG, score=3, maxScore=20)["submissionId"]
 
@@ -399,7 +387,6 @@ def test_a_verdict_by_hand_does_not_take_away_the_maximum_that_the_judge_named(c
     assert "Golf (20)" in exported_heading(course)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("answer", "stored"),
     [({"out_of": "3"}, (3, "own")), ({"out_of": "7,5"}, (7.5, "own")), ({"out_of": ""}, (100, "points")), ({}, (100, "points"))],
@@ -424,7 +411,6 @@ def test_the_forms_ask_out_of_how_many_if_the_judges_maxima_differ(course, answe
     assert ManualGrade.objects.values_list("points", "max_score").get() == (2, 2)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("answer", "given", "maximum"), [("set", 150, 150), ("leave", 100, 100)])
 def test_a_score_above_the_problems_maximum_raises_a_question_and_no_maximum(course, answer, given, maximum):
     course.judge(score=100)
@@ -442,7 +428,6 @@ def test_a_score_above_the_problems_maximum_raises_a_question_and_no_maximum(cou
     assert points(course) == 100
 
 
-@pytest.mark.exhaustive
 def test_a_judge_with_one_maximum_raises_no_question(course):
     course.judge(score=70, maxScore=70)
     rival_gets(course, WRONG, score=0, maxScore=70)
@@ -452,7 +437,6 @@ def test_a_judge_with_one_maximum_raises_no_question(course):
     assert "There is nothing to decide" in words(course.act("fit_points", answer="leave"))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("answer", "given", "result"), [("set", 20, 20), ("scale", 10, 10), ("leave", 100, 100)])
 def test_the_jury_is_asked_until_it_answers(course, answer, given, result):
     course.judge()
@@ -472,7 +456,6 @@ def test_the_jury_is_asked_until_it_answers(course, answer, given, result):
     assert "The points of A do not fit together." in overview(course)
 
 
-@pytest.mark.exhaustive
 def test_the_dialog_scales_earlier_results(course, tmp_path):
     course.judge(score=70, maxScore=70)
     fields = {"letter": "A", "color": "#000000", "points": 10, "reason": "Less"}
@@ -487,7 +470,6 @@ def test_the_dialog_scales_earlier_results(course, tmp_path):
     assert "have changed since" in checked(published, tmp_path)
 
 
-@pytest.mark.exhaustive
 def test_a_hidden_scoreboard_tells_no_other_teams_maximum(course):
     Activity.objects.update(scoreboard_hidden=True)
     sent = course.judge(WRONG, score=1, maxScore=4)["submissionId"]
@@ -501,7 +483,6 @@ def test_a_hidden_scoreboard_tells_no_other_teams_maximum(course):
     assert course.script.get(f"{API}/submissions/{without_maximum}").json()["maxPoints"] == 30
 
 
-@pytest.mark.exhaustive
 def test_the_jury_is_warned_of_a_negative_score_while_it_counts(course):
     sent = course.judge(score=-0.76)["submissionId"]
     assert "The judge of A gives negative scores" in words(course.jury.get("/admin/contest/course/"))

@@ -22,7 +22,6 @@ from tests import factories
 from tests.factories import UserFactory
 from tests.support.contests import participant as client_of
 from tests.support.contests import program
-from tests.support.levels import first_in_gate
 from tests.support.reading import texts
 
 WITHOUT_DJANGO = "import runpy, sys; sys.modules['django'] = None; runpy.run_module('contests.standings', run_name='__main__')"
@@ -76,7 +75,6 @@ def teams_on_board(jury, contest):
     return texts(jury.get(f"/admin/contest/{contest.activity.slug}/scoreboard/"), 'tbody a[href*="/teams/"]')
 
 
-@pytest.mark.exhaustive
 def test_minutes_that_the_jury_adds_count_where_points_and_time_decide(contest, published):
     Activity.objects.update(scoring=Scoring.POINTS_AND_TIME)
     jury = Client()
@@ -164,7 +162,7 @@ def test_a_submission_that_was_left_out_is_named(published):
     assert "is missing from the results" in said
 
 
-@first_in_gate(
+@pytest.mark.parametrize(
     ("change", "words"),
     [
         (lambda document: document["rules"].update(startsAt="2026-01-01T00:00:00.000000Z"), "the rule startsAt is published as 2026-01-01"),

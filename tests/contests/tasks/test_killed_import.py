@@ -19,7 +19,7 @@ from tests.factories import ActivityFactory, UserFactory, logged_in
 from tests.support.dropping import archive, drop_from_page, problem, under
 from tests.support.live_server import PROJECT, Server
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
+pytestmark = pytest.mark.django_db(transaction=True)
 TITLES = ["Oak", "Elm", "Ash", "Fir"]
 GATE = """
 CREATE FUNCTION wait_at_gate() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_advisory_xact_lock(38); RETURN NEW; END $$;
@@ -61,6 +61,7 @@ def start_worker(gate):
         worker.wait()
 
 
+@pytest.mark.exhaustive
 def test_an_import_that_is_killed_loses_no_problem_and_doubles_none(start_worker):
     contest = ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
     files = {}

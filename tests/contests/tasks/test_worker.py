@@ -16,7 +16,7 @@ from tests.support.live_server import PROJECT, Server
 from tests.support.patience import until
 from tests.support.sample_tasks import fail, lines, note_priority, wait_for_file
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 def is_gone(pid):
@@ -48,6 +48,7 @@ def server(tmp_path):
     server.http.close()
 
 
+@pytest.mark.exhaustive
 def test_a_task_outlasts_a_kill_a_lost_connection_maintenance_and_a_stop(server, tmp_path):
     folder = str(tmp_path)
     wait_for_file.defer(folder=folder)
@@ -86,6 +87,7 @@ def test_a_task_outlasts_a_kill_a_lost_connection_maintenance_and_a_stop(server,
     assert rows("SELECT id FROM procrastinate_workers WHERE last_heartbeat > now() - interval '10 seconds'") == []
 
 
+@pytest.mark.exhaustive
 def test_plain_gunicorn_has_one_worker_that_dies_with_it(server, tmp_path):
     folder = str(tmp_path)
     wait_for_file.defer(folder=folder)

@@ -9,7 +9,7 @@ from contests.models import Webhook, WebhookMessage
 from tests.support.browser import LAPTOP, PHONE
 from tests.support.webhooks import receiving
 
-pytestmark = [pytest.mark.browser, pytest.mark.exhaustive]
+pytestmark = pytest.mark.browser
 
 
 def press(page, label):
@@ -27,6 +27,7 @@ def deliver_in_a_thread(receiver):
         thread.submit(connections.close_all).result()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("size", [LAPTOP, PHONE], ids=["laptop", "phone"])
 def test_from_adding_a_webhook_to_sending_again(cup, visit, log_in, shoot, *, settings, size):
     settings.WEBHOOKS_ALLOW_PRIVATE = True

@@ -25,7 +25,6 @@ from tests.support.patience import until
 from tests.support.queue import report
 from tests.support.webhooks import receiving
 
-pytestmark = pytest.mark.exhaustive
 VERDICTS, KILLS = 1000, 6
 RECEIVER = """
 import sys, time
@@ -105,6 +104,7 @@ def worker(server):
     worker.kill()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.timeout(900)
 def test_each_of_a_thousand_verdicts_arrives_signed(cup, server, worker, tmp_path):
     receiver, box, task = ReceiverProcess(tmp_path), factories.box(), Assignment.objects.get()
@@ -144,6 +144,7 @@ def test_each_of_a_thousand_verdicts_arrives_signed(cup, server, worker, tmp_pat
     assert WebhookMessage.objects.filter(attempts__1__isnull=False).exists(), "no kill made an attempt fail"
 
 
+@pytest.mark.exhaustive
 def test_a_receiver_that_hangs_delays_no_other_receiver_and_no_import(cup, worker, settings, tmp_path):
     # The worker must find the files that this process stores.
     shared = shutil.copytree(default_storage.location, tmp_path / "data" / "files", dirs_exist_ok=True)

@@ -8,10 +8,11 @@ from contests.models import ContestOptions
 from tests.support.browser import PHONE
 from tests.system.browser.asking import told
 
-pytestmark = [pytest.mark.browser, pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = [pytest.mark.browser, pytest.mark.box]
 LAPTOP = {"width": 1366, "height": 768}
 
 
+@pytest.mark.exhaustive
 def test_a_function_is_set_and_tried(visit, log_in, shoot, *, live_server, lesson, tools):
     def run(button, code):
         page.evaluate("code => codeEditor.setText(document.getElementById('id_code'), code)", code)

@@ -15,7 +15,7 @@ from tests.support.browser import PHONE
 from tests.support.writing import unzipped
 from tests.system.browser.asking import told
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 LARGE = b"7 " * 5000 + b"\n"
 DROP = """editor => {
     const dataTransfer = new DataTransfer();
@@ -34,6 +34,7 @@ def type_test(page, number, given, expected):
     row.get_by_label("Expected output").fill(expected)
 
 
+@pytest.mark.exhaustive
 def test_a_problem_is_written_in_two_sittings(visit, log_in, shoot):
     KINDS["class"].create_options(ActivityFactory(slug="cup", opens_at=timezone.now() - timedelta(days=1)))
     png = io.BytesIO()
@@ -84,6 +85,7 @@ def test_a_problem_is_written_in_two_sittings(visit, log_in, shoot):
     assert phone.get_by_label("Title").input_value() == ""
 
 
+@pytest.mark.exhaustive
 def test_files_that_were_chosen_before_the_script_arrived_become_tests(visit, log_in):
     KINDS["class"].create_options(ActivityFactory(slug="cup"))
     page = visit()

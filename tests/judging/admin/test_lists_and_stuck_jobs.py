@@ -24,7 +24,6 @@ from tests.support.queue import claimed, renew, report
 from tests.support.reading import links, texts, told, words
 from tests.support.three_pools import ThreePools
 
-pytestmark = pytest.mark.exhaustive
 JOBS, RUNNERS = "/admin/judging/job/", "/admin/runners/runner/"
 
 
@@ -72,6 +71,7 @@ def hang(site):
     return job.row.id, team
 
 
+@pytest.mark.exhaustive
 def test_every_page_around_a_stuck_job_shows_it(site, operator):
     job, team = hang(site)
     site.send("lab")
@@ -98,6 +98,7 @@ def test_every_page_around_a_stuck_job_shows_it(site, operator):
     assert team.name not in str([*Incident.objects.values(), *AlertPeriod.objects.values()])
 
 
+@pytest.mark.exhaustive
 def test_one_step_pauses_the_runner_and_returns_its_job(site, operator):
     job, _ = hang(site)
     address = links(operator.get(f"{JOBS}{job}/change/"), "Pause and return")[0]
@@ -117,7 +118,6 @@ def test_one_step_pauses_the_runner_and_returns_its_job(site, operator):
     assert claimed(runner("lab-1")).row.id == job
 
 
-@pytest.mark.gate
 @pytest.mark.parametrize("action", ["revoke_many", "pause_many", "resume_many", "retag_many"])
 def test_an_action_that_skips_every_ticked_runner_says_so(hall, action):
     operator = factories.logged_in(factories.UserFactory(superuser=True, password="secret"))
@@ -129,6 +129,7 @@ def test_an_action_that_skips_every_ticked_runner_says_so(hall, action):
     assert "Nothing was done (1 skipped: " in answer.text
 
 
+@pytest.mark.exhaustive
 def test_several_runners_are_revoked_and_forgotten_at_once(site, operator):
     fleet = Fleet.add(tags=["hall"])
     fleet.join(name="cloud-1")
@@ -154,6 +155,7 @@ def test_several_runners_are_revoked_and_forgotten_at_once(site, operator):
     assert runner("hall-4")
 
 
+@pytest.mark.exhaustive
 def test_runners_shows_versions_and_no_approved_fingerprint(site, operator):
     Runner.objects.filter(name="lab-1").update(version="0.7.1")
     page = operator.get(RUNNERS, {"q": "lab-1"})
@@ -162,6 +164,7 @@ def test_runners_shows_versions_and_no_approved_fingerprint(site, operator):
     assert texts(page, ".field-name_and_key") == ["lab-1"]
 
 
+@pytest.mark.exhaustive
 def test_jobs_are_found_by_the_pool_that_they_had_by_team_and_by_runner(site, operator):
     teams = Participant.objects.filter(activity=site.seniors)[:2]
     for team, name in zip(teams, ("Żubry (1)", "Otters"), strict=True):
@@ -192,6 +195,7 @@ def test_jobs_are_found_by_the_pool_that_they_had_by_team_and_by_runner(site, op
     assert texts(client.get(JOBS), "select[name=pool] option") == ["All", "lab"]
 
 
+@pytest.mark.exhaustive
 def test_a_rejudge_ends_a_wait_in_jobs_as_in_the_table(site, operator):
     cancelled, never = site.send("lab"), site.send("lab")
     for sent in (cancelled, never):
@@ -206,12 +210,12 @@ def test_a_rejudge_ends_a_wait_in_jobs_as_in_the_table(site, operator):
     assert {line.rpartition(",")[2] for line in table.decode().splitlines()} == {"wait in seconds", "200", ""}
 
 
+@pytest.mark.exhaustive
 def test_judging_comes_first_in_the_side_bar(site, operator):
     for address in (RUNNERS, "/admin/contest/juniors/", RUNNERS):
         assert operator.get(address).context["sidebar_navigation"][0]["title"] == "Judging"
 
 
-@pytest.mark.gate
 def test_a_restarted_server_gets_a_minute_to_start_its_worker(transactional_db, settings, tmp_path):
     settings.DATA_DIR, settings.OWN_WORKER = tmp_path, True
     Worker().step()

@@ -24,7 +24,6 @@ from tests.support.queue import claimed, renew, report
 from tests.support.reading import links, texts, told, words
 from tests.support.three_pools import ThreePools
 
-pytestmark = pytest.mark.exhaustive
 JUNIORS = "/admin/contest/juniors/"
 FORECAST = "/api/v1/activities/juniors/judging"
 
@@ -48,6 +47,7 @@ def panel(client):
     return "".join(texts(client.get(JUNIORS), "#judging"))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("seconds", "needed", "tone"), [(50, 2, "good"), (100, 4, "warn"), (101, 5, "bad")])
 def test_page_and_api_compare_the_need_with_the_workers(site, operator, seconds, needed, tone):
     judge(site, "lab", seconds + 30, asideMs=30_000)
@@ -62,7 +62,6 @@ def test_page_and_api_compare_the_need_with_the_workers(site, operator, seconds,
     assert operator.get(FORECAST).json() == {"workersNeeded": needed, "workers": 2, "jobSeconds": seconds}
 
 
-@pytest.mark.gate
 def test_only_workers_that_answer_and_can_judge_count(site, operator):
     runners("spare").update(tags=["lab"], workers=3)
     runners("spare-1").update(fault="No disk.")
@@ -79,6 +78,7 @@ def test_only_workers_that_answer_and_can_judge_count(site, operator):
     assert operator.get(FORECAST).json() == {"workers": 2}
 
 
+@pytest.mark.exhaustive
 def test_a_fleet_and_a_contest_without_a_rush_get_no_tick(site, operator):
     judge(site, "lab", 120)
     move(site, hours=7 * 24)
@@ -92,6 +92,7 @@ def test_a_fleet_and_a_contest_without_a_rush_get_no_tick(site, operator):
     assert not texts(operator.get(JUNIORS), "#judging h2 :is(.az-good, .az-warn, .az-bad)")
 
 
+@pytest.mark.exhaustive
 def test_overlapping_contests_are_named_and_keep_what_they_need(site, operator):
     judge(site, "lab", 250)
     runners("spare").update(machine=UNSAFE)
@@ -116,6 +117,7 @@ def test_overlapping_contests_are_named_and_keep_what_they_need(site, operator):
     assert "Seniors" not in panel(factories.logged_in(limited.user))
 
 
+@pytest.mark.exhaustive
 def test_a_colleague_and_a_team_get_neither_panel_nor_forecast(site, operator):
     ContestOptions.objects.create(activity=site.juniors, kind="class")
     colleague = accepting(invite(operator, site.juniors))
@@ -127,6 +129,7 @@ def test_a_colleague_and_a_team_get_neither_panel_nor_forecast(site, operator):
         assert client.get(FORECAST).status_code == 403
 
 
+@pytest.mark.exhaustive
 def test_a_dead_pool_borrows_and_is_asked_before_it_gives_back(site, operator):
     runners("spare").update(tags=[])
     runners("lab").update(last_seen_at=None)
@@ -148,6 +151,7 @@ def test_a_dead_pool_borrows_and_is_asked_before_it_gives_back(site, operator):
     assert "lab gave back spare-1, " in history
 
 
+@pytest.mark.exhaustive
 def test_giving_back_asks_if_the_rest_cannot_carry_the_load(site, operator):
     for number in (1, 2, 3):
         lend(f"spare-{number}", "lab")
@@ -160,6 +164,7 @@ def test_giving_back_asks_if_the_rest_cannot_carry_the_load(site, operator):
     assert "Juniors would be left with too few runners." in words(operator.get(dialog.wsgi_request.path))
 
 
+@pytest.mark.exhaustive
 def test_a_loan_follows_a_rename_and_ends_with_a_move_or_a_reservation(site):
     kept, moved, reserved = (lend(f"spare-{number}", "lab") for number in (1, 2, 3))
     lend("hall-2", "lab")
@@ -175,6 +180,7 @@ def test_a_loan_follows_a_rename_and_ends_with_a_move_or_a_reservation(site):
     assert not Loan.objects.exists()
 
 
+@pytest.mark.exhaustive
 def test_waiting_solutions_follow_their_contest_unless_another_awaits_them(site):
     work = site.works["lab"]
     lane = factories.LaneFactory(problem=work.problem, pools=["lab"])
@@ -188,6 +194,7 @@ def test_waiting_solutions_follow_their_contest_unless_another_awaits_them(site)
     assert Lane.objects.get(id=lane.id).pools == ["hall"]
 
 
+@pytest.mark.exhaustive
 def test_a_job_without_a_new_test_is_a_note_until_it_is_unusually_long(site):
     site.send("lab")
     job = claimed(runners("lab-1").get().id, lease_seconds=600)
@@ -206,6 +213,7 @@ def test_a_job_without_a_new_test_is_a_note_until_it_is_unusually_long(site):
     assert not alerts("stalled")
 
 
+@pytest.mark.exhaustive
 def test_the_account_has_its_own_alerts_and_says_what_it_lacks(site, operator, monkeypatch):
     incidents.record([])
     judge(site, "lab", 10)
@@ -230,7 +238,6 @@ def test_the_account_has_its_own_alerts_and_says_what_it_lacks(site, operator, m
     assert "unwell" not in panel(operator)
 
 
-@pytest.mark.gate
 def test_a_period_keeps_its_worst_numbers_and_ends_with_other_words(still_clock):
     for count, title in ((2, "Secret"), (10, "Secret"), (3, "Secret"), (3, "Open")):
         incidents.record([Alert(AUDIT, f"{count} at {title}.", "", concerns=frozenset([title]))])
@@ -244,6 +251,7 @@ def test_a_period_keeps_its_worst_numbers_and_ends_with_other_words(still_clock)
     ]
 
 
+@pytest.mark.exhaustive
 def test_account_jobs_and_table_have_the_same_waits(site, operator):
     judge(site, "lab", 200)
     rejudged = judge(site, "lab", 20)
@@ -263,6 +271,7 @@ def test_account_jobs_and_table_have_the_same_waits(site, operator):
     assert {line.rpartition(",")[2] for line in table.decode().splitlines()} == {"wait in seconds", "20", "30", "200"}
 
 
+@pytest.mark.exhaustive
 def test_health_folds_a_crisis_and_scripts_get_all_of_it(site, operator):
     site.play(2, sending=["hall"])
     queue.revoke(runners("hall").exclude(id__in=site.held)[0].id, by="user:1", reason="old")

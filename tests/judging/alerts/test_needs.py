@@ -24,7 +24,6 @@ from tests.support.queue import claimed
 from tests.support.reading import links, texts, words
 from tests.support.three_pools import ThreePools
 
-pytestmark = pytest.mark.exhaustive
 SENIORS = "/admin/contest/seniors/"
 
 
@@ -93,6 +92,7 @@ def offered(text):
     return int(found[1]) if (found := re.search(r"Add (\d+) runners? to", text)) else 0
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("case", CASES)
 def test_all_users_of_the_need_agree(site, operator, case):
     arrange, workers, needed, lent = CASES[case]
@@ -107,6 +107,7 @@ def test_all_users_of_the_need_agree(site, operator, case):
     assert pool["workersNeeded"] == needed
 
 
+@pytest.mark.exhaustive
 def test_the_need_lasts_from_an_hour_before_the_start_until_the_end(site, operator):
     def needed():
         return operator.get("/api/v1/pools?name=hall").json()["results"][0]["workersNeeded"]
@@ -119,6 +120,7 @@ def test_the_need_lasts_from_an_hour_before_the_start_until_the_end(site, operat
     assert found == [None, 9, 9, None]
 
 
+@pytest.mark.exhaustive
 def test_a_contest_without_a_forecast_is_named_and_forbids_green(site, operator):
     twin(site, seconds=0)
 
@@ -130,6 +132,7 @@ def test_a_contest_without_a_forecast_is_named_and_forbids_green(site, operator)
     assert not texts(page, "#judging h2 .az-good")
 
 
+@pytest.mark.exhaustive
 def test_the_alert_names_its_cause_and_its_offer_mends_it(site, operator):
     cut(site, 9)
     [alert] = alerts("too_few")
@@ -143,6 +146,7 @@ def test_the_alert_names_its_cause_and_its_offer_mends_it(site, operator):
     assert ended_paragraphs(news_for(told, {}).ended) == ["Resolved: The pool hall has enough runners again."]
 
 
+@pytest.mark.exhaustive
 def test_a_dead_pool_has_one_alert(site):
     cut(site, 12)
 
@@ -150,6 +154,7 @@ def test_a_dead_pool_has_one_alert(site):
     assert not alerts("too_few")
 
 
+@pytest.mark.exhaustive
 def test_the_panels_remedy_fits_the_cause(site, operator):
     move(site, "seniors")
     runners("spare").update(paused_at=site.clock.now())
@@ -183,6 +188,7 @@ def ids(rows):
     return list(rows.values_list("id", flat=True))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("door", ["pool", "contest"])
 def test_joining_a_reserved_pool_and_giving_it_back_both_ask(site, operator, door):
     [address] = links(operator.get(SENIORS), "Reserve runners")
@@ -204,6 +210,7 @@ def test_joining_a_reserved_pool_and_giving_it_back_both_ask(site, operator, doo
     assert {runner.pools for runner in runners("hall")} == {frozenset(["hall"])}
 
 
+@pytest.mark.exhaustive
 def test_reserving_and_borrowing_ask_before_a_contest_has_too_few(site, operator):
     reserving = OpenForm(operator, f"/admin/contests/activity/{site.juniors.id}/reserve/")
     borrowing = OpenForm(operator, page_of("lab") + "retag-runners/")
@@ -216,6 +223,7 @@ def test_reserving_and_borrowing_ask_before_a_contest_has_too_few(site, operator
     assert reserving.send(runners=ids(last(3)))
 
 
+@pytest.mark.exhaustive
 def test_a_reserved_pool_can_give_back_only_its_loans(site, operator):
     reservation.reserve(site.seniors.id, runners=ids(runners("hall")), pool="room")
     address = page_of("room") + "give-back/"
@@ -233,6 +241,7 @@ def test_a_reserved_pool_can_give_back_only_its_loans(site, operator):
     assert not Reservation.objects.exists()
 
 
+@pytest.mark.exhaustive
 def test_an_idle_trial_is_no_alert_and_a_pause_is_undone_by_its_button(site, operator):
     Activity.objects.filter(slug="juniors").update(demo=True)
     runners("lab").update(last_seen_at=None)
@@ -252,6 +261,7 @@ def test_an_idle_trial_is_no_alert_and_a_pause_is_undone_by_its_button(site, ope
     assert [alert.red for alert in alerts("contest")] == [True]
 
 
+@pytest.mark.exhaustive
 def test_the_overview_folds_silent_runners_and_no_pool_with_them_is_green(site, operator):
     cut(site, 3)
 
@@ -261,6 +271,7 @@ def test_the_overview_folds_silent_runners_and_no_pool_with_them_is_green(site, 
     assert texts(operator.get("/admin/runners/pool/"), "td .az-warn") == ["9 idle, 3 away"]
 
 
+@pytest.mark.exhaustive
 def test_tiles_show_what_their_row_counts_and_a_lacking_sandbox(site, operator):
     rows = pool_rows(Survey(), [])
     site.send("lab")

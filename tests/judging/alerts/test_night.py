@@ -14,8 +14,6 @@ from tests import factories
 from tests.support.ledger import equal
 from tests.support.queue import BROKEN, report
 
-pytestmark = pytest.mark.exhaustive
-
 STEP = timedelta(seconds=10)
 JOB = timedelta(seconds=70)
 """With a submission in each step, that keeps seven runners busy."""
@@ -67,6 +65,7 @@ class Night:
             self.held[runner] = job
 
 
+@pytest.mark.exhaustive
 def test_no_submission_waits_long_or_is_lost_and_the_fallback_rests_afterwards(transactional_db, clock):
     night = Night(clock)
     night.play(2)

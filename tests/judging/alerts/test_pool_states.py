@@ -27,7 +27,6 @@ from tests.support.queue import claimed
 from tests.support.reading import elements, links, texts, told, words
 from tests.support.three_pools import ThreePools
 
-pytestmark = pytest.mark.exhaustive
 SENIORS, JUNIORS = "/admin/contest/seniors/", "/admin/contest/juniors/"
 FINE, SHORT, BEHIND, STOPPED = Level
 
@@ -216,6 +215,7 @@ def rolled_back():
         transaction.set_rollback(True)
 
 
+@pytest.mark.exhaustive
 def test_all_places_agree_in_every_situation(site, operator):
     """One test for the whole table, so that each run of CI tries every row."""
     failures = {}
@@ -229,6 +229,7 @@ def test_all_places_agree_in_every_situation(site, operator):
     assert not failures, "\n".join(f"{name}: {failure}" for name, failure in failures.items())
 
 
+@pytest.mark.exhaustive
 def test_the_fallbacks_idle_workers_count_for_the_wait_but_not_for_the_need(site, operator):
     helped(site, jobs=4)
 
@@ -240,6 +241,7 @@ def test_the_fallbacks_idle_workers_count_for_the_wait_but_not_for_the_need(site
     assert operator.get("/api/v1/health/judging").status_code == 200
 
 
+@pytest.mark.exhaustive
 def test_a_contest_with_two_pools_is_stopped_only_if_neither_judges(site, operator):
     retag_activity(site.seniors.id, pools=["hall", "spare"])
     cut(site, 12)
@@ -250,6 +252,7 @@ def test_a_contest_with_two_pools_is_stopped_only_if_neither_judges(site, operat
     assert [alert.headline for alert in alerts("contest")] == [CANNOT]
 
 
+@pytest.mark.exhaustive
 def test_a_problem_that_the_fallback_cannot_take_keeps_its_own_alert(site):
     problem = factories.ProblemVersionFactory().problem
     assign(site.seniors.rounds.get(), problem, slug="B")
@@ -260,6 +263,7 @@ def test_a_problem_that_the_fallback_cannot_take_keeps_its_own_alert(site):
     assert [alert.headline for alert in alerts("too_few")] == [ALL_AWAY]
 
 
+@pytest.mark.exhaustive
 def test_a_row_says_which_waiting_jobs_a_new_one_passes(site, operator):
     send_jury_solutions(site)
 
@@ -297,6 +301,7 @@ def outage(request, site, receiver):
     return Outage(site, receiver, request.param)
 
 
+@pytest.mark.exhaustive
 def test_each_worsening_is_sent_once_and_a_short_improvement_is_not(site, outage):
     [short] = outage(hall=3, spare=6)
     assert short.startswith(NINE_AWAY)
@@ -317,6 +322,7 @@ def test_each_worsening_is_sent_once_and_a_short_improvement_is_not(site, outage
     assert len(outage(hall=0, spare=6)) == 1
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("hall", "spare"), [(3, 0), (8, 0), (0, 6)])
 def test_a_pool_that_has_judged_again_for_some_minutes_says_so_and_a_further_stop_is_news(outage, hall, spare):
     [stopped] = outage(hall=0, spare=0)
@@ -327,12 +333,14 @@ def test_a_pool_that_has_judged_again_for_some_minutes_says_so_and_a_further_sto
     assert outage(hall=0, spare=0) == [stopped]
 
 
+@pytest.mark.exhaustive
 def test_a_state_that_changes_at_every_look_is_still_sent(outage):
     messages = [message for spare in (0, 6, 0, 6, 0, 6) for message in outage(hall=0, spare=spare, minutes=1)]
 
     assert [message.partition(" The fallback")[0] for message in messages] == [ALL_AWAY]
 
 
+@pytest.mark.exhaustive
 def test_an_alert_about_one_problem_hides_no_outage(site, outage):
     assign(site.seniors.rounds.get(), factories.ProblemVersionFactory(problem__problem_type="other@1").problem, slug="B")
     [partly] = outage(hall=12, spare=6)
@@ -344,6 +352,7 @@ def test_an_alert_about_one_problem_hides_no_outage(site, outage):
     assert stopped.startswith(CANNOT)
 
 
+@pytest.mark.exhaustive
 def test_a_contest_that_ends_in_an_outage_ends_its_alert(site, outage):
     outage(hall=0, spare=6)
     Activity.objects.filter(slug="seniors").update(closes_at=site.clock.now())
@@ -355,6 +364,7 @@ def test_a_contest_that_ends_in_an_outage_ends_its_alert(site, outage):
     assert not AlertPeriod.objects.filter(headline__contains="cannot be judged")
 
 
+@pytest.mark.exhaustive
 def test_runners_that_were_gone_long_before_do_not_hold_back_the_recovery(site, outage):
     without_forecast(site)
     old = factories.RunnerFactory.create_batch(20, tags=[outage.pool], state="approved")
@@ -365,6 +375,7 @@ def test_runners_that_were_gone_long_before_do_not_hold_back_the_recovery(site, 
         assert outage(hall=12, spare=0) == ["Resolved: Seniors is judged again."]
 
 
+@pytest.mark.exhaustive
 def test_a_problem_that_passes_to_the_fallback_and_back_sends_no_stream(site, outage):
     problem = factories.ProblemVersionFactory(problem__problem_type="other@1").problem
     assign(site.seniors.rounds.get(), problem, slug="B")
@@ -375,6 +386,7 @@ def test_a_problem_that_passes_to_the_fallback_and_back_sends_no_stream(site, ou
     assert [outage(hall=12, spare=spare) for spare in (6, 0, 6)] == [[], [], []]
 
 
+@pytest.mark.exhaustive
 def test_a_waiting_job_says_how_many_runners_are_away(site):
     cut(site, 11)
     site.send("hall")
@@ -384,6 +396,7 @@ def test_a_waiting_job_says_how_many_runners_are_away(site):
     assert waits.why([job])[job.id][0].words == "Its runner is busy. Another 11 are away."
 
 
+@pytest.mark.exhaustive
 def test_a_colleague_learns_of_an_outage_but_no_name(site, operator):
     without_forecast(site)
     helped(site)
@@ -413,6 +426,7 @@ OUTLOOKS = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("case", OUTLOOKS)
 def test_panel_page_and_dialog_say_whether_the_fallback_would_be_enough(site, operator, case):
     arrange, line, is_amber = OUTLOOKS[case]
@@ -427,6 +441,7 @@ def test_panel_page_and_dialog_say_whether_the_fallback_would_be_enough(site, op
         assert bool(texts(page, ".az-outlook.az-warn")) is is_amber
 
 
+@pytest.mark.exhaustive
 def test_a_limited_operator_does_not_learn_the_name_of_the_fallback_or_of_another_pool(site):
     name_fallback("hall", "spare")
     twin(site, ["annex"])
@@ -441,6 +456,7 @@ def test_a_limited_operator_does_not_learn_the_name_of_the_fallback_or_of_anothe
     assert not re.search("spare|annex|Twin", words(page))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("away", "lent"), [(0, 2), (8, 1), (12, 0)])
 def test_a_fallback_keeps_what_its_pool_lacks(site, operator, away, lent):
     name_fallback("hall", "spare")
@@ -451,6 +467,7 @@ def test_a_fallback_keeps_what_its_pool_lacks(site, operator, away, lent):
     assert offers(elements(operator.get(JUNIORS), "a[hx-get]")) == [lent] * bool(lent)
 
 
+@pytest.mark.exhaustive
 def test_the_idle_example_is_quiet_until_something_of_it_waits(site, operator):
     Activity.objects.filter(slug="juniors").update(demo=True)
     cut(site, 2, "lab", hours=1)
@@ -466,6 +483,7 @@ def test_the_idle_example_is_quiet_until_something_of_it_waits(site, operator):
     assert "also judges" not in words(operator.get(SENIORS))
 
 
+@pytest.mark.exhaustive
 def test_retag_stands_in_the_panel_of_a_contest_and_of_a_class(site, operator):
     without_forecast(site)
 
@@ -477,6 +495,7 @@ def test_retag_stands_in_the_panel_of_a_contest_and_of_a_class(site, operator):
     assert sections[:2] == ["pool-state", "pool-timeline"]
 
 
+@pytest.mark.exhaustive
 def test_a_dialog_that_shows_only_the_first_says_so_and_counts_all(site, operator, monkeypatch):
     for name in ("pool_members.MOST_RUNNERS", "pool_choice.MOST_POOLS", "fallback.MOST_POOLS", "filters.MOST_POOLS"):
         monkeypatch.setattr(f"runners.admin.{name}", 2)

@@ -25,7 +25,6 @@ from tests.support.open_forms import OpenForm
 from tests.support.reading import attributes, links, texts, words
 from tests.support.three_pools import ThreePools
 
-pytestmark = pytest.mark.exhaustive
 SPARES = Runner.objects.filter(name__startswith="spare")
 
 
@@ -52,6 +51,7 @@ def told():
     return alert
 
 
+@pytest.mark.exhaustive
 def test_team_page_api_and_metrics_have_one_estimate(starved, operator):
     [pool] = operator.get("/api/v1/pools?name=lab").json()["results"]
     wait = pool["expectedWaitSeconds"]
@@ -66,6 +66,7 @@ def test_team_page_api_and_metrics_have_one_estimate(starved, operator):
     assert waiting(Job.objects.get(id=starved.send("lab").job)).seconds == pytest.approx(wait + 55, abs=5)
 
 
+@pytest.mark.exhaustive
 def test_only_free_runners_that_could_claim_the_work_are_proposed(starved, operator):
     assert "With 6 idle runners of spare, it would catch up in about" in told().remedy
 
@@ -90,6 +91,7 @@ def test_only_free_runners_that_could_claim_the_work_are_proposed(starved, opera
     assert {runner.name for runner in SPARES.filter(tags=["lab", "spare"])} == {"spare-5", "spare-6"}
 
 
+@pytest.mark.exhaustive
 def test_right_after_a_retag_no_more_runners_are_asked_for(starved):
     SPARES.update(tags=["lab", "spare"])
     assert "With its 6 idle runners at work, it catches up in about" in told().remedy
@@ -99,13 +101,13 @@ def test_right_after_a_retag_no_more_runners_are_asked_for(starved):
     assert told().button == "Add 5 runners to lab"
 
 
-@pytest.mark.gate
 def test_the_side_bar_of_a_job_shows_its_contest(site, operator):
     for pool, contest in (("lab", "juniors"), ("hall", "seniors")):
         page = operator.get(f"/admin/judging/job/{site.send(pool).job}/change/")
         assert set(links(page, "Clarifications")) == {f"/admin/contest/{contest}/clarifications/"}
 
 
+@pytest.mark.exhaustive
 def test_readers_see_only_what_their_role_allows(starved, operator):
     limited = factories.OperatorFactory(user__permissions=["judging.view_submission", "judging.view_job", "runners.retag_runner"])
     Activity.objects.filter(slug="juniors").update(organization=limited.organization)
@@ -126,6 +128,7 @@ def test_readers_see_only_what_their_role_allows(starved, operator):
     assert not texts(factories.logged_in(reader).get("/admin/live/"), "[role=button]")
 
 
+@pytest.mark.exhaustive
 def test_homework_is_a_note_however_long_it_waits(starved):
     assert told().red
     ContestOptions.objects.create(activity=starved.juniors, kind="class")
@@ -147,6 +150,7 @@ def test_homework_is_a_note_however_long_it_waits(starved):
     assert [alert.red for alert in current_alerts() if alert.kind is SLOW] == [True, True]
 
 
+@pytest.mark.exhaustive
 def test_runners_of_a_rivals_other_pool_do_not_shorten_the_wait(starved):
     retag_activity(starved.seniors.id, pools=["hall", "lab"])
     for _ in range(12):
@@ -158,6 +162,7 @@ def test_runners_of_a_rivals_other_pool_do_not_shorten_the_wait(starved):
     assert waiting(Job.objects.get(id=starved.send("lab").job)).seconds == pytest.approx(17 * 55 / 2, rel=0.1)
 
 
+@pytest.mark.exhaustive
 def test_a_pool_whose_runners_work_off_anothers_queue_promises_nothing(starved, operator):
     Runner.objects.filter(tags=["lab"]).update(tags=["annex", "lab"])
     retag_activity(starved.seniors.id, pools=["annex"])
@@ -167,7 +172,6 @@ def test_a_pool_whose_runners_work_off_anothers_queue_promises_nothing(starved, 
     assert "Its runners are busy with another pool." in "".join(texts(operator.get("/admin/live/"), "tr.az-warn, tr.az-bad"))
 
 
-@pytest.mark.gate
 def test_a_job_that_nobody_can_claim_leaves_the_wait_known(site):
     site.send("lab")
     Lane.objects.filter(pools=["lab"]).update(paused_at=site.clock.now())
@@ -175,6 +179,7 @@ def test_a_job_that_nobody_can_claim_leaves_the_wait_known(site):
     assert metric('assize_pool_expected_wait_seconds{pool="lab"}') == 0
 
 
+@pytest.mark.exhaustive
 def test_a_contest_gets_only_priorities_of_teams_and_its_rejudges_keep_theirs(site, operator):
     judged = site.send("lab")
     site.play(7, sending=[])
@@ -186,6 +191,7 @@ def test_a_contest_gets_only_priorities_of_teams_and_its_rejudges_keep_theirs(si
     assert Job.objects.get(attempt=2).priority == Priority.CONTEST
 
 
+@pytest.mark.exhaustive
 def test_a_fleet_is_proposed_by_name_and_only_an_able_one_is_awaited(starved):
     Fleet.add("other", tags=["lab"]).come_and_go(problemTypes=["other@1"])
     Fleet.add(tags=["spare"]).join()
@@ -194,6 +200,7 @@ def test_a_fleet_is_proposed_by_name_and_only_an_able_one_is_awaited(starved):
     assert told().button == "Add 6 runners and the fleet cloud to lab"
 
 
+@pytest.mark.exhaustive
 def test_a_fleet_gets_time_to_grow(starved):
     fleet = Fleet.add(tags=["lab"])
     assert (told().red, told().remedy.endswith("The fleet cloud is still growing.")) == (False, True)
@@ -204,6 +211,7 @@ def test_a_fleet_gets_time_to_grow(starved):
     assert not told().red
 
 
+@pytest.mark.exhaustive
 def test_neither_one_teams_burst_nor_a_rejudging_is_an_alarm(site):
     team = next(site.teams["lab"])
     sent = [site.send("lab", team) for _ in range(30)]
@@ -219,6 +227,7 @@ def test_neither_one_teams_burst_nor_a_rejudging_is_an_alarm(site):
     assert told() is None
 
 
+@pytest.mark.exhaustive
 def test_the_charts_take_a_pool_and_a_period(site, operator, monkeypatch):
     site.play(15)
     site.clock.forward(hours=2)
@@ -236,7 +245,6 @@ def test_the_charts_take_a_pool_and_a_period(site, operator, monkeypatch):
     assert "From a sample: about 0 judged" in words(charts(hours=168, pool="spare"))
 
 
-@pytest.mark.gate
 def test_a_large_pool_folds_into_counts_and_keeps_what_needs_a_person(site, operator):
     factories.RunnerFactory.create_batch(30, tags=["hall"], state="approved", last_seen_at=site.clock.now())
     factories.RunnerFactory(name="new", tags=["hall"])
@@ -245,7 +253,6 @@ def test_a_large_pool_folds_into_counts_and_keeps_what_needs_a_person(site, oper
     assert "Approve new hall-7 unwell 41 idle, 1 unwell" in words(operator.get("/admin/live/"))
 
 
-@pytest.mark.gate
 def test_the_alerts_show_when_the_pools_cannot_be_read(operator, monkeypatch):
     monkeypatch.setattr(waits, "heaps", lambda **_: connection.cursor().execute("SELECT 1 / 0"))
 
@@ -255,7 +262,6 @@ def test_the_alerts_show_when_the_pools_cannot_be_read(operator, monkeypatch):
     assert "The pools cannot be read." in page
 
 
-@pytest.mark.gate
 def test_a_pool_whose_idle_runners_claim_nothing_does_not_look_well(site, operator):
     site.send("lab")
     site.clock.forward(minutes=11)

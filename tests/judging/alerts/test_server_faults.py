@@ -26,7 +26,6 @@ from judging.files import uploads
 from tests.support.machines import alerts, fall_silent
 from tests.support.operating import store_in
 
-pytestmark = pytest.mark.exhaustive
 UPTIME_CHECK = "/api/v1/health/judging"
 
 
@@ -40,6 +39,7 @@ def free(monkeypatch):
     return lambda megabytes: monkeypatch.setattr(disk, "free_bytes", lambda _: megabytes * disk.MIB)
 
 
+@pytest.mark.exhaustive
 def test_a_disk_is_told_once_before_it_is_full_although_its_room_goes_up_and_down(hall_1, receiver, minutes, free):
     for megabytes in (1000, 199, 190, 210, 190, 399, 400):
         free(megabytes)
@@ -50,6 +50,7 @@ def test_a_disk_is_told_once_before_it_is_full_although_its_room_goes_up_and_dow
     assert ended.startswith("Resolved: The disk of")
 
 
+@pytest.mark.exhaustive
 def test_another_machine_does_not_call_a_disk_mended_that_it_cannot_see(hall_1, receiver, minutes, free, monkeypatch):
     free(100)
     minutes(2, hall_1)
@@ -64,6 +65,7 @@ def test_another_machine_does_not_call_a_disk_mended_that_it_cannot_see(hall_1, 
     assert [message.partition(":")[0] for message in receiver.messages[1:]] == ["No longer an alert"]
 
 
+@pytest.mark.exhaustive
 def test_while_the_storage_takes_no_file_the_uptime_check_fails(hall_1, receiver, minutes, monkeypatch):
     def refuse():
         raise StorageUnavailable
@@ -78,6 +80,7 @@ def test_while_the_storage_takes_no_file_the_uptime_check_fails(hall_1, receiver
     assert ["Teams cannot submit" in message for message in receiver.messages] == [True, True]
 
 
+@pytest.mark.exhaustive
 def test_a_failed_and_an_overdue_backup_are_told(hall_1, receiver, minutes, clock, *, tmp_path, settings):
     settings.EXPECTS_BACKUPS = True
     with pytest.raises(CommandError):
@@ -92,7 +95,6 @@ def test_a_failed_and_an_overdue_backup_are_told(hall_1, receiver, minutes, cloc
     assert "There is no folder" in receiver.messages[0]
 
 
-@pytest.mark.gate
 def test_a_hanging_worker_is_told(hall_1, receiver, minutes):
     Worker().step()
     rows("UPDATE procrastinate_workers SET last_heartbeat = now() - interval '1 minute' RETURNING id")
@@ -103,6 +105,7 @@ def test_a_hanging_worker_is_told(hall_1, receiver, minutes):
     assert [words.partition(": imports")[0] for words in beginnings(receiver)] == ["No worker is running", "Resolved: No worker is running"]
 
 
+@pytest.mark.exhaustive
 def test_cron_says_that_no_server_answers_and_blames_no_runner(hall_1, receiver, minutes, settings):
     settings.TICKER_SECONDS = 5
     minutes(1, hall_1)
@@ -115,7 +118,6 @@ def test_cron_says_that_no_server_answers_and_blames_no_runner(hall_1, receiver,
     assert [finding.id for finding in check_judging() if finding.is_serious()] == ["assize.server"]
 
 
-@pytest.mark.gate
 def test_a_lasting_loss_of_the_database_is_told_once_and_a_restart_is_not(hall_1, receiver, monkeypatch, settings):
     def away_for(seconds):
         with monkeypatch.context() as patch:
@@ -156,6 +158,7 @@ def pings(settings):
         server.shutdown()
 
 
+@pytest.mark.exhaustive
 def test_the_site_pings_once_a_minute_while_it_can_judge(hall_1, pings, minutes):
     minutes(2, hall_1)
     watch()
@@ -168,7 +171,6 @@ def test_the_site_pings_once_a_minute_while_it_can_judge(hall_1, pings, minutes)
     assert len(pings) == 3
 
 
-@pytest.mark.gate
 def test_uptime_checks_and_open_pages_share_a_recent_answer(hall_1, operator, monkeypatch, django_assert_num_queries):
     for name in ("SHORTEST_SECONDS", "LONGEST_SECONDS", "CHEAP_SECONDS"):
         monkeypatch.setattr(recent, name, timedelta(hours=1).total_seconds())
@@ -185,6 +187,7 @@ def test_uptime_checks_and_open_pages_share_a_recent_answer(hall_1, operator, mo
     assert Client().get(UPTIME_CHECK).status_code == 503
 
 
+@pytest.mark.exhaustive
 def test_a_storage_that_cannot_even_be_looked_at_is_an_alert_and_mends_no_backup(hall_1, receiver, minutes, settings, tmp_path):
     stored.note_failure("No room.")
     minutes(2, hall_1)
@@ -200,7 +203,6 @@ def test_a_storage_that_cannot_even_be_looked_at_is_an_alert_and_mends_no_backup
     assert [words.partition(" to the")[0] for words in beginnings(receiver)] == ["The last backup failed", "Teams cannot submit"]
 
 
-@pytest.mark.gate
 def test_a_task_that_was_given_up_is_a_note(db, monkeypatch):
     monkeypatch.setattr(status, "failures", lambda within: [status.Failure("mail", "451 Try again later")])
 

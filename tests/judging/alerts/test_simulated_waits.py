@@ -14,7 +14,7 @@ from django.db import connection
 from judging.capacity.backlogs import BEARABLE, SHORT_BURST, Estimate
 from judging.capacity.place_in_queue import LATEST_VERDICTS, PACE
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db]
+pytestmark = pytest.mark.django_db
 LENGTH, LOOK_EVERY = 18_000, 60
 READ = f"""
 WITH rivals AS (SELECT gen_random_uuid() AS id), clock AS MATERIALIZED (SELECT judge_now() AS now), leases AS (
@@ -82,6 +82,7 @@ def looks(jobs):
             yield job, ahead, Estimate(*cursor.fetchone(), len(ahead), 0, job.sent - ahead[0].sent, ["a lane"])
 
 
+@pytest.mark.exhaustive
 def test_the_estimate_is_close_and_false_alarms_are_rare():
     connection.cursor().execute("SET LOCAL enable_nestloop = off; SET LOCAL jit = off")
     close, alarmed, falsely = [], set(), set()

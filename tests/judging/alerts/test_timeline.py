@@ -22,7 +22,6 @@ from tests.support.queue import claimed, report
 from tests.support.reading import texts, words
 from tests.support.three_pools import ThreePools
 
-pytestmark = pytest.mark.exhaustive
 SENIORS = "/admin/contest/seniors/"
 
 
@@ -72,6 +71,7 @@ def post(client, runner, act, **body):
     assert answer.status_code == 200, answer.content
 
 
+@pytest.mark.exhaustive
 def test_what_was_done_stays_with_the_pool_that_the_runners_had(site, admin, operator):
     first, second, third = hall(1, 2, 3)
     selected = {"action": "pause_many", "confirmed": "1", "reason": "closing", "_selected_action": [first, second]}
@@ -101,6 +101,7 @@ def test_what_was_done_stays_with_the_pool_that_the_runners_had(site, admin, ope
     assert "Changed runners: revoked hall-2: stolen." in words(pool_page(operator, "hall", "history"))
 
 
+@pytest.mark.exhaustive
 def test_a_pool_s_own_entries_are_shown_and_follow_its_new_name(transactional_db, clock):
     # Django's own entries have the server's time, so this clock must run.
     site = ThreePools(clock)
@@ -117,6 +118,7 @@ def test_a_pool_s_own_entries_are_shown_and_follow_its_new_name(transactional_db
     assert lines(pool_page(operator, "hall")) == ["admin retagged hall-1 from hall to hall and lab"]
 
 
+@pytest.mark.exhaustive
 def test_resuming_a_pool_s_runners_is_one_line(transactional_db, clock):
     site = ThreePools(clock)
     operator = factories.logged_in(factories.UserFactory(superuser=True, username="admin"))
@@ -129,6 +131,7 @@ def test_resuming_a_pool_s_runners_is_one_line(transactional_db, clock):
     assert line.startswith("admin resumed 2 runners")
 
 
+@pytest.mark.exhaustive
 def test_a_renamed_pool_keeps_its_alerts_and_absences_but_gets_none_of_a_later_namesake(transactional_db, clock):
     site = ThreePools(clock)
     operator = factories.logged_in(factories.UserFactory(superuser=True))
@@ -148,6 +151,7 @@ def test_a_renamed_pool_keeps_its_alerts_and_absences_but_gets_none_of_a_later_n
     assert "A namesake waits." not in after
 
 
+@pytest.mark.exhaustive
 def test_a_line_has_the_cause_of_its_highest_numbers_and_counts_other_words(site, operator):
     for headline, cause in (("It lacks 5.", "8 are away."), ("It lacks 8.", "11 are away."), ("It lacks 6.", "9 are away.")):
         incidents.record([Alert(CONTEST, headline, "", cause=cause)])
@@ -158,6 +162,7 @@ def test_a_line_has_the_cause_of_its_highest_numbers_and_counts_other_words(site
     assert lines(pool_page(operator, "hall")) == ["It lacks 8. And 1 more of this kind. 11 are away."]
 
 
+@pytest.mark.exhaustive
 def test_one_absent_runner_leaves_the_account_calm(site, operator):
     site.dead.update(hall(1))
     wait(site, minutes=3)
@@ -170,6 +175,7 @@ def test_one_absent_runner_leaves_the_account_calm(site, operator):
     assert "there was no red alert" in words(page)
 
 
+@pytest.mark.exhaustive
 def test_the_account_has_a_pool_that_came_and_went_meanwhile(site, admin, operator):
     wait(site, minutes=1)
     with signed(f"user:{admin.pk}"):
@@ -186,6 +192,7 @@ def test_the_account_has_a_pool_that_came_and_went_meanwhile(site, admin, operat
     ]
 
 
+@pytest.mark.exhaustive
 def test_an_absence_begins_with_the_last_call_and_folds_its_brief_numbers(site, operator):
     site.dead.update(hall(1))
     cut_at = site.clock.now()
@@ -211,6 +218,7 @@ def test_an_absence_begins_with_the_last_call_and_folds_its_brief_numbers(site, 
     assert periods.count() == 4
 
 
+@pytest.mark.exhaustive
 def test_each_cause_has_its_line_and_a_limited_operator_reads_none(site, admin, operator):
     note_alerts()
     with signed(f"user:{admin.pk}"):
@@ -235,6 +243,7 @@ def test_each_cause_has_its_line_and_a_limited_operator_reads_none(site, admin, 
     assert lines(factories.logged_in(limited.user).get(SENIORS)) == ["Seniors cannot be judged."]
 
 
+@pytest.mark.exhaustive
 def test_alerts_far_apart_get_a_line_each_and_another_contest_gets_none(site, operator):
     lane = site.works["hall"].lane
     other = factories.LaneFactory(pools=["hall"])
@@ -248,6 +257,7 @@ def test_alerts_far_apart_get_a_line_each_and_another_contest_gets_none(site, op
     assert lines(pool_page(operator, "hall")) == ["Other waits.", "It waits.", "It waits."]
 
 
+@pytest.mark.exhaustive
 def test_the_account_counts_only_the_verdicts_of_the_fallback(site, operator):
     for ends_with_verdict, is_fallback in ((True, True), (True, True), (True, False), (False, True)):
         sent = site.send("hall")
@@ -262,7 +272,6 @@ def test_the_account_counts_only_the_verdicts_of_the_fallback(site, operator):
     assert "2 verdicts came from the fallback. It gets a job after a minute." in lines(operator.get(SENIORS))
 
 
-@pytest.mark.gate
 def test_a_chart_marks_each_value_between_two_gaps():
     [dots] = chart([[1, None, 2, 2, None, 0, None, 2]]).dots
 

@@ -18,7 +18,7 @@ from runners.models import Runner
 from tests.support import needs
 from tests.support.live_server import Server
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
+pytestmark = pytest.mark.django_db(transaction=True)
 PAGE = PROJECT / "docs/tutorials/write-a-runner.md"
 
 
@@ -65,6 +65,7 @@ def type_in(terminal, commands):
     return printed
 
 
+@pytest.mark.exhaustive
 def test_a_reader_judges_with_curl_and_loses_a_lease(terminal):
     seed()
     page = PAGE.read_text()

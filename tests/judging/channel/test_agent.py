@@ -19,8 +19,6 @@ from tests import factories
 from tests.support.channel import OPERATOR, free_port, serving, stored
 from tests.support.patience import until
 
-pytestmark = pytest.mark.exhaustive
-
 RIGHT = b"import sys\nprint(sum(map(int, sys.stdin.read().split()[1:])))\n"
 SLOW = b"import time\ntime.sleep(2)\n" + RIGHT
 
@@ -102,7 +100,6 @@ def log_of(folder):
     return (folder / "agent.log").read_text()
 
 
-@pytest.mark.gate
 def test_the_agent_judges_over_the_channel(served, clock, tmp_path):
     with judging(served.port, tmp_path):
         job, wrong = submission(RIGHT), submission(b"print(0)\n")
@@ -114,6 +111,7 @@ def test_the_agent_judges_over_the_channel(served, clock, tmp_path):
     assert {one.name for one in stored(job).delivery_set.get().attachments.all()} == {"details", "log"}
 
 
+@pytest.mark.exhaustive
 def test_a_run_survives_a_cut_line_and_its_result_is_delivered(served, clock, tmp_path):
     relay = Relay(served.port)
     with judging(relay.port, tmp_path):
@@ -127,6 +125,7 @@ def test_a_run_survives_a_cut_line_and_its_result_is_delivered(served, clock, tm
     assert (stored(job).result.verdict, stored(job).fence) == ("Accepted", 1)
 
 
+@pytest.mark.exhaustive
 def test_a_run_survives_the_servers_death(movable_clock, clock, tmp_path):
     port = free_port()
     with serving(port=port) as site, judging(port, tmp_path):
@@ -140,6 +139,7 @@ def test_a_run_survives_the_servers_death(movable_clock, clock, tmp_path):
     assert "Traceback" not in log_of(tmp_path)
 
 
+@pytest.mark.exhaustive
 def test_an_operators_cancel_stops_the_run_and_is_confirmed(served, clock, tmp_path):
     with judging(served.port, tmp_path):
         job = submission(SLOW)
@@ -152,6 +152,7 @@ def test_an_operators_cancel_stops_the_run_and_is_confirmed(served, clock, tmp_p
     assert stored(job).state == "cancelled"
 
 
+@pytest.mark.exhaustive
 def test_a_stopping_agent_gives_its_job_back(served, clock, tmp_path):
     with judging(served.port, tmp_path):
         job = submission(SLOW)
@@ -160,6 +161,7 @@ def test_a_stopping_agent_gives_its_job_back(served, clock, tmp_path):
     assert (stored(job).state, stored(job).releases) == ("queued", 1)
 
 
+@pytest.mark.exhaustive
 def test_a_failure_that_is_not_the_runs_gives_the_job_to_the_next_and_the_line_goes_on(served, clock, tmp_path):
     """On the channel itself a failed run is final."""
     packed = io.BytesIO(package("B"))

@@ -13,7 +13,7 @@ from tests.support.judging import is_running
 from tests.support.own_runner import processes_with, send
 from tests.support.patience import until
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.box]
+pytestmark = pytest.mark.box
 NAP = f"101.{os.getpid()}"
 JUDGE = f"""
 import os, pathlib, threading, time
@@ -30,6 +30,7 @@ def judge(job):
 """
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("transport", ["rest", "channel"])
 def test_a_kill_in_mid_job_leaves_one_verdict_and_nothing_else(own, clock, tmp_path, transport):
     (tmp_path / "number.py").write_text(JUDGE)

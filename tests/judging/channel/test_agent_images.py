@@ -35,7 +35,7 @@ from tests.support.judging import never
 from tests.support.own_runner import processes_with, send
 from tests.support.patience import until
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.box]
+pytestmark = pytest.mark.box
 LOOP = "while :; do :; done"
 GREEDY = "busybox dd if=/dev/zero of=/dev/null bs=100M count=1"
 FLOOD = "busybox yes"
@@ -71,6 +71,7 @@ def wrapped_podman(folder, script):
     return f"{folder}:{os.environ['PATH']}"
 
 
+@pytest.mark.exhaustive
 def test_the_manuals_image_gives_its_four_verdicts_and_no_program_harms_the_runner(hall, author, own, careless):
     example = image_problem(hall.served.port, author)
     Problem.objects.filter(id=careless.problem.id).update(timeout_seconds=6)
@@ -97,6 +98,7 @@ def test_the_manuals_image_gives_its_four_verdicts_and_no_program_harms_the_runn
     assert list(own.state.rglob("job.json")) == []
 
 
+@pytest.mark.exhaustive
 def test_a_cancel_stops_the_container_and_a_kill_leaves_one_verdict(own, careless, clock):
     own.start("--images")
     cancelled = send(careless, f"busybox sleep {NAP}")
@@ -120,6 +122,7 @@ def test_a_cancel_stops_the_container_and_a_kill_leaves_one_verdict(own, careles
     assert (stored(job).fence, Result.objects.count()) == (2, 1)
 
 
+@pytest.mark.exhaustive
 def test_an_output_that_was_kept_before_a_kill_counts(own, careless):
     own.start("--images")
     job = send(careless, f"busybox sleep {NAP}")
@@ -132,6 +135,7 @@ def test_an_output_that_was_kept_before_a_kill_counts(own, careless):
     assert (own.outcome(job), stored(job).fence) == ("Accepted", 1)
 
 
+@pytest.mark.exhaustive
 def test_a_broken_podman_makes_the_runner_unwell_and_costs_no_verdict(own, careless, tmp_path):
     Problem.objects.filter(id=careless.problem.id).update(adapter="exit-code")
     broken = tmp_path / "broken"
@@ -166,6 +170,7 @@ def run(hall, images, careless):
     return ran
 
 
+@pytest.mark.exhaustive
 def test_a_container_sees_nothing_of_the_host_and_has_the_pools_network(run, monkeypatch, tmp_path):
     monkeypatch.setenv("ftp_proxy", "secret")
     look = f"busybox env; busybox cat /etc/hosts /proc/net/route; ls -d {tmp_path} /usr"
@@ -178,6 +183,7 @@ def test_a_container_sees_nothing_of_the_host_and_has_the_pools_network(run, mon
     assert "tap0" in run(look)["stdout"]
 
 
+@pytest.mark.exhaustive
 def test_files_are_collected_only_from_the_container(run, careless, tmp_path):
     (tmp_path / "secret").write_text("of the host")
     Problem.objects.filter(id=careless.problem.id).update(file_paths=["/out", "/missing", "/link", "/etc"])
@@ -187,6 +193,7 @@ def test_files_are_collected_only_from_the_container(run, careless, tmp_path):
     assert result == {"exit_code": 127, "stdout": "", "stderr": "oh\n", "output": {"/out": "42\n"}}
 
 
+@pytest.mark.exhaustive
 def test_a_full_disk_and_a_missing_command_are_the_containers_own_failures(run, hall, author):
     with pytest.raises(Unjudgeable, match="more than 16 MiB of files"):
         run("for n in 1 2 3 4 5 6 7 8; do busybox yes >/$n; done; busybox sleep 30")
@@ -194,11 +201,13 @@ def test_a_full_disk_and_a_missing_command_are_the_containers_own_failures(run, 
         run("", image_problem(hall.served.port, author, shell="/missing"))
 
 
+@pytest.mark.exhaustive
 def test_a_job_waits_if_the_registry_refuses_podman(run):
     with pytest.raises(Blocked):
         run("", oci_token="expired")
 
 
+@pytest.mark.exhaustive
 def test_a_failed_pull_is_told_apart_without_podmans_words(run, tmp_path, monkeypatch):
     policy = tmp_path / "policy.json"
     script = f'[ "$4" = pull ] && echo "new words" >&2 && exit 125; [ "$5" = trust ] && cat {policy} && exit'
@@ -213,6 +222,7 @@ def test_a_failed_pull_is_told_apart_without_podmans_words(run, tmp_path, monkey
         run("")
 
 
+@pytest.mark.exhaustive
 def test_a_job_waits_while_the_registry_is_away(own, careless, hall, tmp_path):
     away = tmp_path / "away"
     away.touch()
@@ -230,6 +240,7 @@ def test_a_job_waits_while_the_registry_is_away(own, careless, hall, tmp_path):
     assert own.outcome(job) == "Accepted"
 
 
+@pytest.mark.exhaustive
 def test_without_a_network_only_the_jobs_that_need_one_wait(own, careless, hall, author, tmp_path):
     own.start("--images", PATH=wrapped_podman(tmp_path, '[[ "$*" =~ network=(slirp|pasta) ]] && exit 125'))
     Pool.objects.update(network=True)
@@ -243,6 +254,7 @@ def test_without_a_network_only_the_jobs_that_need_one_wait(own, careless, hall,
     assert (own.row.fault, stored(waiting).deliveries) == ("", 0)
 
 
+@pytest.mark.exhaustive
 def test_a_container_that_runs_out_of_time_leaves_its_output(run, careless):
     Problem.objects.filter(id=careless.problem.id).update(timeout_seconds=4)
 
@@ -252,12 +264,14 @@ def test_a_container_that_runs_out_of_time_leaves_its_output(run, careless):
     assert raised.value.details.split() == ["test", "7", "begins"]
 
 
+@pytest.mark.exhaustive
 def test_shared_memory_has_no_limit_of_its_own(run):
     Pool.objects.update(memory_mib=256, disk_mib=256)
 
     assert run("busybox dd if=/dev/zero of=/dev/shm/a bs=1M count=100")["exit_code"] == 0
 
 
+@pytest.mark.exhaustive
 def test_the_self_test_notices_a_judge_that_cannot_stop_a_program(images, monkeypatch):
     monkeypatch.setattr(container, "CAPABILITIES", container.CAPABILITIES.replace("KILL,", ""))
 
@@ -265,6 +279,7 @@ def test_the_self_test_notices_a_judge_that_cannot_stop_a_program(images, monkey
         images.prove()
 
 
+@pytest.mark.exhaustive
 def test_a_small_runner_judges_what_fits_and_gives_no_verdict_for_the_rest(run, monkeypatch):
     assert run(f"{GREEDY}; echo $?")["stdout"] == "137\n"
 
@@ -275,6 +290,7 @@ def test_a_small_runner_judges_what_fits_and_gives_no_verdict_for_the_rest(run, 
         run(f"{GREEDY}; echo $?")
 
 
+@pytest.mark.exhaustive
 def test_the_self_test_notices_limits_that_podman_ignores(images, tmp_path, monkeypatch):
     dropping = 'for word; do shift; [[ $word =~ ^--(memory|cpus|pids) ]] || set -- "$@" "$word"; done'
     monkeypatch.setenv("PATH", wrapped_podman(tmp_path, dropping))
@@ -283,6 +299,7 @@ def test_the_self_test_notices_limits_that_podman_ignores(images, tmp_path, monk
         images.prove()
 
 
+@pytest.mark.exhaustive
 def test_an_image_cannot_ask_for_the_runners_variables(run, hall, author, monkeypatch):
     monkeypatch.setenv("RUNNERS_OWN", "secret")
     asking = image_problem(hall.served.port, author, judge="echo ${RUNNERS_OWN:-unset}", variables=["RUNNERS_OWN"])
@@ -290,6 +307,7 @@ def test_an_image_cannot_ask_for_the_runners_variables(run, hall, author, monkey
     assert run("", asking)["stdout"] == "unset\n"
 
 
+@pytest.mark.exhaustive
 def test_deleted_files_that_stay_open_are_the_containers_own_failure(run, monkeypatch):
     monkeypatch.setattr(container, "OTHERS_BYTES", 48 << 20)
     hidden = "exec 3>/$n; busybox rm /$n; busybox dd if=/dev/zero bs=1M count=15 conv=fsync >&3; busybox sleep 20 &"
@@ -298,6 +316,7 @@ def test_deleted_files_that_stay_open_are_the_containers_own_failure(run, monkey
         run(f"for n in $(busybox seq 16); do {hidden} done; wait")
 
 
+@pytest.mark.exhaustive
 def test_a_start_that_fails_for_another_cause_than_the_command_is_podmans_fault(run, tmp_path, monkeypatch):
     create = f'{shutil.which("podman")} "${{@:1:3}}" create "${{@:5}}"'
     monkeypatch.setenv("PATH", wrapped_podman(tmp_path, f'[ "$4" = run ] && {create} && echo "fork/exec: no memory" >&2 && exit 126'))
@@ -306,6 +325,7 @@ def test_a_start_that_fails_for_another_cause_than_the_command_is_podmans_fault(
         run("")
 
 
+@pytest.mark.exhaustive
 def test_a_kill_for_memory_somewhere_on_the_machine_repeats_the_run_once(run, tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", wrapped_podman(tmp_path, f"echo $4 >>{tmp_path}/calls"))
     monkeypatch.setattr(container, "_machine_kills", itertools.count().__next__)

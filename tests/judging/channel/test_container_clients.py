@@ -15,8 +15,6 @@ from tests import factories
 from tests.support.channel import ACCEPTED, stored
 from tests.support.patience import until
 
-pytestmark = pytest.mark.exhaustive
-
 NAMES = ["gpu_a100", "größe", "python 3.12", "GPU  (new)", "-x-", "...", "日本", "é" * 64, "a" * 63 + " b", "ﬁ" * 64]
 
 
@@ -49,6 +47,7 @@ def refused(job: dict) -> set[str]:
     return {name for name, is_good in good.items() if not is_good}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", NAMES)
 def test_a_job_can_be_read_whatever_its_pool_is_called(hall, name):
     hall.work = factories.work(pools=(name,))
@@ -58,7 +57,6 @@ def test_a_job_can_be_read_whatever_its_pool_is_called(hall, name):
     assert refused(wire.ask("ready")) == set()
 
 
-@pytest.mark.gate
 def test_a_job_can_be_read_however_long_its_problem_may_take(hall, wire):
     Problem.objects.filter(id=hall.work.problem.id).update(timeout_seconds=2**31 - 1)
     hall.submit()
@@ -66,6 +64,7 @@ def test_a_job_can_be_read_however_long_its_problem_may_take(hall, wire):
     assert refused(wire.ask("ready")) == set()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", NAMES)
 def test_a_runner_can_be_named_by_its_slug_whatever_it_is_called(hall, name):
     runner = hall.runner(name=name)
@@ -73,12 +72,14 @@ def test_a_runner_can_be_named_by_its_slug_whatever_it_is_called(hall, name):
     assert is_slug(Runner.objects.get(id=runner).slug or "")
 
 
+@pytest.mark.exhaustive
 def test_pools_whose_names_have_no_letters_have_slugs_of_their_own(hall):
     one, other = (Pool.objects.get_or_create(name=name)[0] for name in ("...", "日本"))
 
     assert spec_of(one).slug != spec_of(other).slug
 
 
+@pytest.mark.exhaustive
 def test_a_client_is_told_the_hardware_of_the_pool_and_what_to_collect(hall):
     hall.work = factories.work(pools=("large",))
     Problem.objects.filter(id=hall.work.problem.id).update(file_paths=["/tmp/verdict.json"])
@@ -93,6 +94,7 @@ def test_a_client_is_told_the_hardware_of_the_pool_and_what_to_collect(hall):
     assert told["config"]["file_paths"] == ["/tmp/verdict.json"]
 
 
+@pytest.mark.exhaustive
 def test_a_client_is_told_that_a_run_which_exits_with_1_is_complete(hall, wire):
     hall.submit()
 
@@ -142,6 +144,7 @@ class Client:
             return None
 
 
+@pytest.mark.exhaustive
 def test_the_answer_to_a_heartbeat_is_not_taken_for_the_answer_to_a_result(hall, runner):
     job = hall.submit()
     wire = hall.connect(runner)
@@ -150,6 +153,7 @@ def test_the_answer_to_a_heartbeat_is_not_taken_for_the_answer_to_a_result(hall,
     assert [wire.ask(event) for event in ("running", "heartbeat", "ready")] == [{"event": "ack"}] * 3
 
 
+@pytest.mark.exhaustive
 def test_a_result_that_could_not_be_kept_is_sent_again_and_counts(hall, runner):
     job = hall.submit()
     client = Client(hall, runner)

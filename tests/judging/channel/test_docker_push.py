@@ -10,7 +10,6 @@ from judging.files.images import archive, push
 from judging.files.images.manifest import OCI_MANIFEST, digest_of
 from tests.judging.channel.pushing import a_manifest, json_of, put
 
-pytestmark = pytest.mark.exhaustive
 ATTESTATION = "unknown"
 
 
@@ -32,6 +31,7 @@ def index_of(parts: dict[str, dict]) -> dict:
     return {"schemaVersion": 2, "manifests": entries}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("tag", ["latest", None], ids=["parts under the tag", "parts by digest"])
 def test_an_image_with_an_attestation_makes_one_version(hall, key, problem, parts, tag):
     del parts["arm64"]
@@ -43,6 +43,7 @@ def test_an_image_with_an_attestation_makes_one_version(hall, key, problem, part
     assert problem.versions.exclude(image=None).get().image.digest == digest_of(json_of(parts["amd64"]))
 
 
+@pytest.mark.exhaustive
 def test_only_a_tag_changes_the_architecture(hall, key, problem, parts):
     for part in parts.values():
         put(hall, key, problem, part, digest_of(json_of(part)))
@@ -59,6 +60,7 @@ def test_only_a_tag_changes_the_architecture(hall, key, problem, parts):
         assert push.present_architecture(problem.id) == architecture
 
 
+@pytest.mark.exhaustive
 def test_an_archive_with_an_attestation_holds_one_image(problem, parts):
     del parts["arm64"]
     image, index = parts["amd64"], index_of(parts)

@@ -9,7 +9,7 @@ from websockets.exceptions import InvalidStatus
 from tests import factories
 from tests.support.channel import ACCEPTED, claimed_by, stored
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
+pytestmark = pytest.mark.django_db(transaction=True)
 DOCUMENTS: dict[str, dict[str, Any]] = {
     "completed": {"results": ACCEPTED},
     "failed": {"results": ACCEPTED, "error": "broken"},
@@ -17,6 +17,7 @@ DOCUMENTS: dict[str, dict[str, Any]] = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("event", DOCUMENTS)
 @pytest.mark.parametrize("held", [False, True], ids=["waiting", "held by another"])
 def test_what_is_said_of_anothers_job_and_of_none_is_answered_alike(hall, wire, event, held):
@@ -34,7 +35,6 @@ def test_what_is_said_of_anothers_job_and_of_none_is_answered_alike(hall, wire, 
     assert (stored(job).state, stored(job).token, stored(job).n) == (before.state, before.token, before.n)
 
 
-@pytest.mark.gate
 def test_a_runner_that_exists_and_none_refuse_a_key_alike(hall, runner):
     other = hall.runner(name="box 2")
     refusals = []

@@ -20,14 +20,13 @@ from tests import factories
 from tests.support.channel import ACCEPTED, Hall, Wire, _target, frame, handshake, is_quiet, lines_at, memory, serving, stored, workers
 from tests.support.patience import until
 
-pytestmark = pytest.mark.exhaustive
-
 
 def raw(wire: Wire, data: bytes) -> None:
     """Bytes past the client's own manners."""
     wire.socket.socket.sendall(data)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("data", "code"),
     [
@@ -50,6 +49,7 @@ def test_what_breaks_the_protocol_closes_with_its_code(hall, wire, data, code):
     assert stored(job).state == ("failed" if code == 1009 else "running")
 
 
+@pytest.mark.exhaustive
 def test_fragments_may_together_be_no_longer_than_a_message(hall, wire):
     hall.running(wire)
     piece = bytes(2**20)
@@ -63,6 +63,7 @@ def test_fragments_may_together_be_no_longer_than_a_message(hall, wire):
     assert wire.closed()[0] == 1009
 
 
+@pytest.mark.exhaustive
 def test_outputs_on_their_way_are_not_held_in_memory(hall, served):
     """Eight runs that print 25 MiB each, sent as one frame or in fragments, whose last bytes have not come yet."""
     lines = [hall.connect(hall.runner()) for _ in range(8)]
@@ -82,7 +83,6 @@ def held_files(worker: int) -> list[str]:
     return [str(link) for link in opened if link.stat().st_size > 24 * 2**20]
 
 
-@pytest.mark.gate
 def test_the_file_of_a_long_message_has_its_last_bytes():
     text = LongText()
     text.write(b'{"event": "heartbeat", "x": "')
@@ -91,7 +91,6 @@ def test_the_file_of_a_long_message_has_its_last_bytes():
     assert read_file(text.file) == Heartbeat()
 
 
-@pytest.mark.gate
 @pytest.mark.parametrize("seed", range(4))
 def test_cutting_long_frames_changes_no_message(seed):
     random_ = random.Random(seed)
@@ -115,6 +114,7 @@ def test_cutting_long_frames_changes_no_message(seed):
     assert heard == texts
 
 
+@pytest.mark.exhaustive
 def test_depth_is_no_way_in(hall, wire):
     hall.running(wire)
     wire.send('{"event": "completed", "x": ' + "[" * 200_000)
@@ -155,6 +155,7 @@ def rubbish(random_: random.Random) -> str | bytes:
             return f'{{"event": "completed", "job": "00000000-0000-7000-8000-{random_.randrange(2**48):012x}", "results": []}}'
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(4))
 def test_random_messages_harm_nobody(hall, served, seed):
     """In every mode, while another runner works: any message is answered in the protocol's own words, or by closing the connection."""
@@ -185,6 +186,7 @@ def drained(wire):
         return heard
 
 
+@pytest.mark.exhaustive
 def test_a_runner_that_reads_nothing_holds_up_nobody(hall, served):
     bystander = hall.connect(hall.runner())
     hall.running(bystander)
@@ -198,6 +200,7 @@ def test_a_runner_that_reads_nothing_holds_up_nobody(hall, served):
         assert bystander.ask("heartbeat") == {"event": "ack"}
 
 
+@pytest.mark.exhaustive
 def test_lines_cut_in_the_middle_of_anything_leave_nothing_behind(hall, served):
     runner = hall.runner()
     until(is_quiet)
@@ -214,6 +217,7 @@ def test_lines_cut_in_the_middle_of_anything_leave_nothing_behind(hall, served):
     until(is_quiet)
 
 
+@pytest.mark.exhaustive
 def test_a_thousand_idle_channels_cost_little_and_hold_nothing(movable_clock, clock):
     """Memory each, no database connection, and a job reaches the right one of them, long before a poll looks by itself.
 

@@ -26,12 +26,12 @@ from tests.factories import ProblemFactory, UserFactory
 from tests.judging.channel.pushing import a_manifest, ask, json_of, push_blob, put
 from tests.support.patience import ANSWER_SECONDS
 
-pytestmark = pytest.mark.exhaustive
 DEEP = b'{"a":' * 100_000 + b"1" + b"}" * 100_000
 UNCLOSED = b"[]" * 200 + b'\\"' * 200_000
 UNKNOWN = "sha256:" + "0" * 64
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "credentials", ["Basic é", "Basic " + base64.b64encode(b"\xff\xfe").decode(), "Basic", "Basic !", "Bearer é.é.é"], ids=ascii
 )
@@ -42,6 +42,7 @@ def test_credentials_that_are_no_text_open_nothing(hall, credentials):
         assert answer.status_code == 401
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "document",
     [DEEP, b'{"a": "\xff", ', b'{"annotations": ' + DEEP + b", ", b'{"a": ' + b"[" * 200 + b"]" * 200 + b", ", UNCLOSED],
@@ -56,6 +57,7 @@ def test_a_manifest_that_cannot_be_kept_is_refused(hall, key, problem, document)
     assert (answer.status_code, answer.json()["errors"][0]["code"]) == (400, "MANIFEST_INVALID")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("changed", "words"),
     [
@@ -76,6 +78,7 @@ def test_a_manifest_that_lies_about_a_layer_is_refused_with_the_reason(hall, key
     assert words in answer.json()["errors"][0]["message"]
 
 
+@pytest.mark.exhaustive
 def test_thousands_of_layers_and_an_index_are_refused_in_their_own_words(hall, key, problem):
     manifest = a_manifest(hall, key, problem)
     index = {"schemaVersion": 2, "manifests": [manifest["config"]]}
@@ -87,6 +90,7 @@ def test_thousands_of_layers_and_an_index_are_refused_in_their_own_words(hall, k
     assert "no image that was pushed" in several
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "config",
     [
@@ -115,6 +119,7 @@ def test_a_configuration_that_no_runner_can_read_is_refused(hall, key, problem, 
     assert not JudgeImage.objects.filter(problem=problem).exists()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["%00", "sha256:%00", "%ff", "a" * 5000, UNKNOWN], ids=lambda name: name[:20])
 def test_an_address_with_any_name_in_it_is_only_unknown(hall, key, problem, name):
     for path in (f"manifests/{name}", f"blobs/{name}", f"blobs/uploads/{name}", f"tags/{name}"):
@@ -124,6 +129,7 @@ def test_an_address_with_any_name_in_it_is_only_unknown(hall, key, problem, name
     assert ask(hall, key, "GET", f"/v2/{name}/manifests/{UNKNOWN}").status_code in {403, 404}
 
 
+@pytest.mark.exhaustive
 def test_an_image_is_not_said_to_be_deleted(hall, key, problem):
     """A tool that deletes takes any 2xx for done."""
     digest = put(hall, key, problem, a_manifest(hall, key, problem)).headers["Docker-Content-Digest"]
@@ -134,6 +140,7 @@ def test_an_image_is_not_said_to_be_deleted(hall, key, problem):
     assert ask(hall, key, "GET", f"/v2/{problem.id}/manifests/{digest}").status_code == 200
 
 
+@pytest.mark.exhaustive
 def test_what_belongs_to_an_index_opens_no_version(hall, key, problem):
     """A tool that pushes the images of several platforms sends them by their digests first, and then the index."""
     for architecture in ("amd64", "arm64"):
@@ -144,6 +151,7 @@ def test_what_belongs_to_an_index_opens_no_version(hall, key, problem):
     assert ProblemVersion.objects.filter(problem=problem).count() == 1
 
 
+@pytest.mark.exhaustive
 def test_a_blob_that_comes_in_parts_may_be_as_large_as_one_in_a_single_piece(problem, settings):
     settings.LIMITS = replace(settings.LIMITS, image_bytes=100)
     upload, digest = new_id(), digest_of(b"a" * 80)
@@ -155,6 +163,7 @@ def test_a_blob_that_comes_in_parts_may_be_as_large_as_one_in_a_single_piece(pro
     assert push.blob_of(problem.id, digest) is not None
 
 
+@pytest.mark.exhaustive
 def test_who_hangs_up_in_the_middle_of_a_blob_leaves_nothing(hall, key, problem):
     digest, content = digest_of(b"a" * 200_000), b"a" * 200_000
     head = f"POST /v2/{problem.id}/blobs/uploads/?digest={digest} HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer {key}\r\n"
@@ -165,6 +174,7 @@ def test_who_hangs_up_in_the_middle_of_a_blob_leaves_nothing(hall, key, problem)
     assert push_blob(hall, key, problem, content) == digest
 
 
+@pytest.mark.exhaustive
 def test_the_same_image_pushed_many_times_at_once_is_one_version(hall, key, problem):
     with ThreadPoolExecutor(8) as pool:
         answers = list(pool.map(lambda _: put(hall, key, problem, a_manifest(hall, key, problem)), range(8)))
@@ -174,7 +184,6 @@ def test_the_same_image_pushed_many_times_at_once_is_one_version(hall, key, prob
 
 
 @pytest.mark.parametrize("problem_type", [IMAGE_TYPE, factories.STANDARD_IO])
-@pytest.mark.gate
 def test_a_runner_reads_the_program_of_its_own_job_and_of_no_other(hall, key, problem, problem_type):
     """Both are of one problem, and both runners hold a job at the time."""
     put(hall, key, problem, a_manifest(hall, key, problem))
@@ -202,6 +211,7 @@ def _readable(hall, token, job) -> dict[str, bytes]:
     return {digest: answer.content for digest, answer in answers.items() if answer.is_success}
 
 
+@pytest.mark.exhaustive
 def test_no_job_is_given_up_because_its_image_could_not_be_read_for_a_moment(hall, key, problem, clock):
     """All runners ask for the job while the storage is away, and each would use up one of its deliveries."""
     manifest = a_manifest(hall, key, problem, config={"author": "this test"})
@@ -222,6 +232,7 @@ def test_no_job_is_given_up_because_its_image_could_not_be_read_for_a_moment(hal
     hall.handed(lines[1], job)
 
 
+@pytest.mark.exhaustive
 def test_a_problem_made_by_mistake_is_deleted_with_its_image(hall, author):
     problem = ProblemFactory(slug="a-mistake", title="A mistake", problem_type=IMAGE_TYPE)
     key = tokens.mint_push(f"user:{author.pk}", problem=problem.id)
@@ -245,6 +256,7 @@ def member(name: str, **about) -> tarfile.TarInfo:
     return made
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "content",
     [

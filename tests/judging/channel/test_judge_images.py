@@ -29,7 +29,6 @@ from tests.support.channel import stored
 from tests.support.patience import ANSWER_SECONDS, until
 from tests.support.reading import words
 
-pytestmark = pytest.mark.exhaustive
 needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="needs root: the example changes its user")
 SUM = "read a b\necho $((a + b))\n"
 PROGRAMS = [
@@ -99,6 +98,7 @@ def run(image: Path, root: Path, *, rights: tuple[str, ...] = RIGHTS) -> list[di
     return [{"exit_code": ended.returncode, "stdout": ended.stdout, "stderr": ended.stderr}]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("tools")
 @needs_root
 def test_the_example_judges_an_accepted_a_wrong_and_a_crashing_submission(hall, example, key, problem, tmp_path):
@@ -119,6 +119,7 @@ def test_the_example_judges_an_accepted_a_wrong_and_a_crashing_submission(hall, 
         assert stored(job).result.verdict == verdict
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("tools")
 @needs_root
 def test_the_example_blames_no_program_for_a_box_in_which_it_cannot_judge(hall, example, key, problem, tmp_path):
@@ -134,6 +135,7 @@ def test_the_example_blames_no_program_for_a_box_in_which_it_cannot_judge(hall, 
     until(lambda: stored(job).state == "failed")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("tools")
 def test_a_tool_that_logs_in_pushes_with_the_key_as_its_password(hall, example, key, problem):
     done = pushed(hall, example, problem, f"--dest-creds=author:{key}")
@@ -143,6 +145,7 @@ def test_a_tool_that_logs_in_pushes_with_the_key_as_its_password(hall, example, 
     assert pushed(hall, example, problem, "--dest-creds=author:password").returncode != 0
 
 
+@pytest.mark.exhaustive
 def test_a_blob_comes_in_parts_and_goes_on_where_it_stopped(hall, key, problem):
     begun = ask(hall, key, "POST", f"/v2/{problem.id}/blobs/uploads/")
     place = begun.headers["Location"]
@@ -158,6 +161,7 @@ def test_a_blob_comes_in_parts_and_goes_on_where_it_stopped(hall, key, problem):
     assert ask(hall, key, "GET", ended.headers["Location"]).content == b"first second third"
 
 
+@pytest.mark.exhaustive
 def test_a_blob_with_another_digest_is_refused_and_not_kept(hall, key, problem):
     wrong = digest_of(b"something else")
     at_once = ask(hall, key, "POST", f"/v2/{problem.id}/blobs/uploads/?digest={wrong}", content=b"content")
@@ -169,6 +173,7 @@ def test_a_blob_with_another_digest_is_refused_and_not_kept(hall, key, problem):
     assert not ImageBlob.objects.filter(problem=problem).exists()
 
 
+@pytest.mark.exhaustive
 def test_an_image_cannot_name_what_was_pushed_for_another_problem(hall, author, key, problem):
     """The digest of a secret package is no way to read it."""
     other = factories.work(problem_type=IMAGE_TYPE).problem
@@ -181,6 +186,7 @@ def test_an_image_cannot_name_what_was_pushed_for_another_problem(hall, author, 
     assert ask(hall, key, "GET", f"/v2/{problem.id}/blobs/{secret['digest']}").status_code == 404
 
 
+@pytest.mark.exhaustive
 def test_each_push_is_the_next_version_and_an_image_never_changes(hall, key, problem):
     first, second = a_manifest(hall, key, problem), a_manifest(hall, key, problem, layers=(b"another",))
     answers = [put(hall, key, problem, manifest) for manifest in (first, first, second, first)]
@@ -194,6 +200,7 @@ def test_each_push_is_the_next_version_and_an_image_never_changes(hall, key, pro
     assert changed.json()["errors"][0]["code"] == "DIGEST_INVALID"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("config", "words"),
     [
@@ -212,6 +219,7 @@ def test_an_image_that_cannot_run_is_refused_with_the_reason(hall, key, problem,
     assert words in answer.json()["errors"][0]["message"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("document", [b"", b"[]", b"{}", b'{"schemaVersion": 2, "manifests": []}', b"\xff"], ids=str)
 def test_what_is_no_manifest_is_refused(hall, key, problem, document):
     answer = ask(hall, key, "PUT", f"/v2/{problem.id}/manifests/latest", content=document)
@@ -219,6 +227,7 @@ def test_what_is_no_manifest_is_refused(hall, key, problem, document):
     assert (answer.status_code, answer.json()["errors"][0]["code"]) == (400, "MANIFEST_INVALID")
 
 
+@pytest.mark.exhaustive
 def test_only_a_problem_that_an_image_judges_takes_one(hall, author):
     other = factories.work().problem
     key = tokens.mint_push(f"user:{author.pk}", problem=other.id)
@@ -226,7 +235,6 @@ def test_only_a_problem_that_an_image_judges_takes_one(hall, author):
     assert IMAGE_TYPE in put(hall, key, other, a_manifest(hall, key, other)).json()["errors"][0]["message"]
 
 
-@pytest.mark.gate
 def test_a_key_opens_one_problem_for_one_account_and_one_day(hall, author, key, problem, clock):
     other = factories.work(problem_type=IMAGE_TYPE).problem
     assert ask(hall, key, "POST", f"/v2/{other.id}/blobs/uploads/").status_code == 403
@@ -240,6 +248,7 @@ def test_a_key_opens_one_problem_for_one_account_and_one_day(hall, author, key, 
     assert ask(hall, fresh, "GET", "/v2/").status_code == 401
 
 
+@pytest.mark.exhaustive
 def test_a_key_is_the_password_where_a_tool_logs_in(hall, key):
     challenge = httpx.get(hall.served.http("/v2/"), timeout=ANSWER_SECONDS).headers["WWW-Authenticate"]
     realm = challenge.split('"')[1]
@@ -248,6 +257,7 @@ def test_a_key_is_the_password_where_a_tool_logs_in(hall, key):
     assert httpx.get(realm, auth=("author", "password"), timeout=ANSWER_SECONDS).status_code == 401
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("tools")
 def test_a_tool_that_logs_in_pulls_with_the_jobs_token_as_its_password(hall, key, problem, tmp_path):
     put(hall, key, problem, a_manifest(hall, key, problem, layers=(tar(),)))
@@ -261,6 +271,7 @@ def test_a_tool_that_logs_in_pulls_with_the_jobs_token_as_its_password(hall, key
     assert copied.returncode == 0, copied.stderr
 
 
+@pytest.mark.exhaustive
 def test_an_image_is_served_only_to_the_runner_that_holds_a_job_which_needs_it(hall, key, problem):
     put(hall, key, problem, a_manifest(hall, key, problem))
     version = ProblemVersion.objects.filter(problem=problem)[0]
@@ -281,6 +292,7 @@ def test_an_image_is_served_only_to_the_runner_that_holds_a_job_which_needs_it(h
     assert ask(hall, token, "GET", manifest).status_code == 401
 
 
+@pytest.mark.exhaustive
 def test_a_runner_that_only_runs_images_is_never_offered_a_job_without_one(hall):
     hall.submit()
     wire = hall.connect(hall.runner(problem_types=(IMAGE_TYPE,)))
@@ -288,6 +300,7 @@ def test_a_runner_that_only_runs_images_is_never_offered_a_job_without_one(hall)
     assert wire.ask("ready", poll_timeout=1) == {"event": "no_job"}
 
 
+@pytest.mark.exhaustive
 def test_a_runner_that_knows_only_the_channel_gets_the_files_of_any_job_by_its_token(hall, wire):
     hall.work = factories.work(package=factories.package(package()))
     hall.submit(source=factories.stored_file(SUM.encode()))
@@ -298,7 +311,6 @@ def test_a_runner_that_knows_only_the_channel_gets_the_files_of_any_job_by_its_t
         assert answer.content == content
 
 
-@pytest.mark.gate
 def test_no_name_of_a_submitted_file_leads_out_of_its_folder():
     names = ["..", ".wh..wh..opq", "a/b", "main.py", "main.py"]
 
@@ -314,6 +326,7 @@ def page(author, problem):
     return lambda act, **said: client.post(f"/admin/judging/problem/{problem.id}/{act}/", {"reason": "a new judge", **said})
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("tools")
 @pytest.mark.parametrize("kind", ["docker-archive", "oci-archive"])
 def test_an_image_is_uploaded_as_an_archive(example, page, problem, tmp_path, kind):
@@ -336,6 +349,7 @@ def tar(**files: bytes) -> bytes:
     return content.getvalue()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "content",
     [b"no archive", tar(), tar(manifest__json=b"[]"), tar(manifest__json=b'[{"Config": "a", "Layers": []}]'), tar(index__json=b"{")],
@@ -348,6 +362,7 @@ def test_what_is_no_archive_of_an_image_is_refused(page, problem, content):
     assert ProblemVersion.objects.filter(problem=problem).count() == 1
 
 
+@pytest.mark.exhaustive
 def test_an_upload_changes_the_architecture_only_if_asked(page, problem):
     def upload(architecture, **said):
         layers = {"type": "layers", "diff_ids": [digest_of(b"layer")]}
@@ -364,18 +379,21 @@ def test_an_upload_changes_the_architecture_only_if_asked(page, problem):
     assert problem.versions.count() == 3
 
 
+@pytest.mark.exhaustive
 def test_a_problem_that_an_image_judges_has_no_version_without_one(page, problem):
     page("publish")
 
     assert ProblemVersion.objects.filter(problem=problem).count() == 1
 
 
+@pytest.mark.exhaustive
 def test_an_author_makes_a_key_on_the_problems_page(page, author, problem):
     key = page("image-key").context["secret"].text
 
     assert tokens.push_of(key) == tokens.Push(f"user:{author.pk}", problem.id)
 
 
+@pytest.mark.exhaustive
 def test_what_no_manifest_names_is_removed_after_a_day(hall, key, problem, clock):
     kept = put(hall, key, problem, a_manifest(hall, key, problem)).headers["Docker-Content-Digest"]
     push_blob(hall, key, problem, b"left behind")
@@ -387,6 +405,7 @@ def test_what_no_manifest_names_is_removed_after_a_day(hall, key, problem, clock
     assert not StoredFile.objects.filter(sha256=digest_of(b"left behind").removeprefix("sha256:")).exists()
 
 
+@pytest.mark.exhaustive
 def test_a_name_that_no_file_system_takes_keeps_its_end():
     names = ["é" * 130 + ".py", ".wh." + "a" * 251, "b" * 255]
     kept = ["é" * 47 + ".py", "a" * 50, "b" * 255]
@@ -394,6 +413,7 @@ def test_a_name_that_no_file_system_takes_keeps_its_end():
     assert job_image._paths(names) == [f"judge/submission/{name}" for name in kept]
 
 
+@pytest.mark.exhaustive
 def test_a_damaged_submission_never_enters_an_image(hall, key, problem):
     assert put(hall, key, problem, a_manifest(hall, key, problem)).status_code == 201
     work = factories.Work(problem, ProblemVersion.objects.filter(problem=problem)[0], hall.work.lane)

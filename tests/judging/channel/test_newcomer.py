@@ -27,7 +27,6 @@ from tests.support.channel import Hall, is_quiet, stored
 from tests.support.judging import zipped
 from tests.support.patience import until
 
-pytestmark = pytest.mark.exhaustive
 STANDARD_IO = (factories.STANDARD_IO,)
 SUM = {
     factories.STANDARD_IO: b"import sys\nprint(sum(map(int, sys.stdin.read().split()[1:])))\n",
@@ -42,6 +41,7 @@ def printed_client() -> str:
     return found[1]
 
 
+@pytest.mark.exhaustive
 def test_the_client_in_the_docs_judges_a_job(served, clock, tmp_path):
     program = tmp_path / "channel.py"
     program.write_text(printed_client())
@@ -64,6 +64,7 @@ def tools(tmp_path) -> Tools:
     return Tools(box, find_toolchains(languages()), Cache(tmp_path / "cache", CAPACITY).open())
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("problem_type", [factories.STANDARD_IO, "icpc@1"])
 def test_a_runner_that_knows_only_the_channel_judges_our_own_problem_types(hall, tools, tmp_path, problem_type):
     """It fetches the package and the program with the token of the job, and prints the report."""

@@ -37,7 +37,6 @@ from tests.support.channel import (
 from tests.support.locks import until_waiting
 from tests.support.patience import until
 
-pytestmark = pytest.mark.exhaustive
 MEGABYTE = 2**20
 LONGEST = 4 * MEGABYTE
 UPGRADE = b"Host: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
@@ -84,6 +83,7 @@ HEADS = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("sent", "status"), HEADS.values(), ids=HEADS)
 def test_an_odd_request_is_answered_and_the_line_is_closed(hall, besieged, sent, status):
     with socket.create_connection(("127.0.0.1", besieged.port), timeout=30) as line:
@@ -95,6 +95,7 @@ def test_an_odd_request_is_answered_and_the_line_is_closed(hall, besieged, sent,
     assert told.startswith(b"HTTP/1.1 %d " % status)
 
 
+@pytest.mark.exhaustive
 def test_connections_and_their_ends_write_nothing_into_the_log(hall, besieged):
     """Or anybody could fill the disk, in words of his own."""
     runner = hall.runner()
@@ -111,6 +112,7 @@ def test_connections_and_their_ends_write_nothing_into_the_log(hall, besieged):
     assert besieged.logged == before
 
 
+@pytest.mark.exhaustive
 def test_pongs_that_nobody_takes_do_not_pile_up(hall, besieged):
     (worker,) = workers(besieged)
     before = memory(worker)
@@ -126,6 +128,7 @@ def test_pongs_that_nobody_takes_do_not_pile_up(hall, besieged):
         assert memory(worker) - before < 24 * MEGABYTE
 
 
+@pytest.mark.exhaustive
 def test_a_message_in_tiny_pieces_takes_no_more_than_its_length(hall, besieged):
     (worker,) = workers(besieged)
     runner = hall.runner()
@@ -142,7 +145,6 @@ def test_a_message_in_tiny_pieces_takes_no_more_than_its_length(hall, besieged):
         assert memory(worker) - before < 8 * MEGABYTE
 
 
-@pytest.mark.gate
 @pytest.mark.parametrize("bad", ['{"event":"heartbeat","x":[' + "{}," * (LONGEST // 4) + "?", "[" * LONGEST, "\\" * LONGEST, " " * LONGEST])
 def test_a_long_message_that_is_malformed_is_found_so_without_being_built(bad):
     tracemalloc.start()
@@ -155,7 +157,6 @@ def test_a_long_message_that_is_malformed_is_found_so_without_being_built(bad):
     assert peak < 3 * LONGEST
 
 
-@pytest.mark.gate
 def test_half_a_character_is_told_from_a_whole_one_and_from_a_backslash():
     said = {
         r"\ud83d\ude00": "\U0001f600",
@@ -173,6 +174,7 @@ def test_half_a_character_is_told_from_a_whole_one_and_from_a_backslash():
         assert read.error == meant, written
 
 
+@pytest.mark.exhaustive
 def test_a_thousand_messages_at_once_are_answered_one_by_one_while_others_are_served(hall):
     bystander = hall.connect(hall.runner())
     hall.running(bystander)
@@ -187,6 +189,7 @@ def test_a_thousand_messages_at_once_are_answered_one_by_one_while_others_are_se
     assert hasty.is_silent(0.1)
 
 
+@pytest.mark.exhaustive
 def test_a_message_that_waits_when_the_server_is_stopped_is_kept_and_acknowledged(movable_clock, clock):
     with serving() as site, ExitStack() as lines:
         hall = Hall(site, factories.work(), lines)
@@ -211,6 +214,7 @@ def listens(site) -> bool:
         return probe.connect_ex(("127.0.0.1", site.port)) == 0
 
 
+@pytest.mark.exhaustive
 def test_who_connects_while_the_server_is_stopped_is_sent_away_and_not_told_of_an_error(movable_clock, clock):
     with serving() as site, ExitStack() as lines:
         hall = Hall(site, factories.work(), lines)
@@ -230,6 +234,7 @@ def test_who_connects_while_the_server_is_stopped_is_sent_away_and_not_told_of_a
     assert told.endswith(b"\x88\x02\x03\xe9")  # 1001
 
 
+@pytest.mark.exhaustive
 def test_a_client_that_takes_nothing_does_not_keep_a_stopping_server(movable_clock, clock, tmp_path):
     with serving(log=tmp_path / "log") as site, ExitStack() as lines:
         hall = Hall(site, factories.work(), lines)
@@ -244,6 +249,7 @@ def test_a_client_that_takes_nothing_does_not_keep_a_stopping_server(movable_clo
     assert "timeout graceful shutdown exceeded" not in site.logged
 
 
+@pytest.mark.exhaustive
 def test_a_message_whose_database_session_is_ended_is_not_acknowledged_and_is_taken_again(hall):
     runner = hall.runner()
     wire = hall.connect(runner)
@@ -265,7 +271,6 @@ def test_a_message_whose_database_session_is_ended_is_not_acknowledged_and_is_ta
     assert Outcome.objects.filter(job=job).count() == 1
 
 
-@pytest.mark.gate
 def test_an_output_that_cannot_be_kept_is_not_acknowledged_and_is_taken_again(served, clock):
     with ExitStack() as lines:
         hall = Hall(served, factories.work(), lines)
@@ -288,6 +293,7 @@ def test_an_output_that_cannot_be_kept_is_not_acknowledged_and_is_taken_again(se
     until(is_quiet)
 
 
+@pytest.mark.exhaustive
 def test_a_result_before_the_replacement_of_its_key_counts(hall):
     wire = hall.connect(runner := hall.runner())
     job = hall.running(wire)
@@ -299,6 +305,7 @@ def test_a_result_before_the_replacement_of_its_key_counts(hall):
     assert stored(job).fence == 1
 
 
+@pytest.mark.exhaustive
 def test_of_two_connections_under_one_key_each_counts_as_one_and_one_job_is_handed_to_one(hall):
     runner = hall.runner()
     wires = [hall.connect(runner) for _ in range(2)]
@@ -314,6 +321,7 @@ def test_of_two_connections_under_one_key_each_counts_as_one_and_one_job_is_hand
     assert stored(job).fence == 1
 
 
+@pytest.mark.exhaustive
 def test_the_older_of_two_connections_still_shows_its_runner_connected(hall, clock):
     runner = hall.runner()
     older, newer = hall.connect(runner), hall.connect(runner)
@@ -327,6 +335,7 @@ def test_the_older_of_two_connections_still_shows_its_runner_connected(hall, clo
     assert Runner.objects.get(id=runner).transport == Transport.CHANNEL
 
 
+@pytest.mark.exhaustive
 def test_a_storm_of_connections_leaves_nothing_behind(hall, besieged):
     runner = hall.runner()
     job = hall.running(hall.connect(runner))
@@ -352,6 +361,7 @@ FAREWELLS = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("farewell", FAREWELLS.values(), ids=FAREWELLS)
 def test_a_farewell_of_any_kind_ends_a_poll_and_leaves_nothing(hall, besieged, farewell):
     before = besieged.logged
@@ -368,6 +378,7 @@ def test_a_farewell_of_any_kind_ends_a_poll_and_leaves_nothing(hall, besieged, f
     assert besieged.logged == before
 
 
+@pytest.mark.exhaustive
 def test_a_line_that_is_closed_on_one_side_is_taken_for_a_hang_up_and_loses_no_work(hall, besieged):
     job = hall.submit()
     with handshake(hall, hall.runner()) as line:
@@ -382,6 +393,7 @@ def test_a_line_that_is_closed_on_one_side_is_taken_for_a_hang_up_and_loses_no_w
         assert hall.connect(hall.runner()).ask("ready")["uuid"] == str(job)
 
 
+@pytest.mark.exhaustive
 def test_numbers_and_names_that_are_none_change_nothing(hall):
     wire = hall.connect(hall.runner())
     job = hall.running(wire)
@@ -401,6 +413,7 @@ def test_numbers_and_names_that_are_none_change_nothing(hall):
     assert stored(job).state == "running"
 
 
+@pytest.mark.exhaustive
 def test_what_a_run_says_may_hold_any_character(hall):
     wire = hall.connect(hall.runner())
     job = hall.running(wire)
@@ -411,6 +424,7 @@ def test_what_a_run_says_may_hold_any_character(hall):
     assert stored(job).reason == "\ufffd\ufffd out of paper"
 
 
+@pytest.mark.exhaustive
 def test_a_machine_of_odd_names_is_kept_as_it_can_be(hall):
     runner = hall.runner()
     wire = hall.connect(runner)

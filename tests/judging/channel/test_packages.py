@@ -14,7 +14,6 @@ from tests import factories
 from tests.support.channel import ACCEPTED, OPERATOR, stored
 from tests.support.patience import ANSWER_SECONDS, until
 
-pytestmark = pytest.mark.exhaustive
 PACKAGE = b"PK a package of some bytes" * 1000
 
 
@@ -38,7 +37,6 @@ def addresses(told):
     return f"/v2/{told['config']['project']}/manifests/{told['config']['digest']}"
 
 
-@pytest.mark.gate
 def test_the_manifest_and_what_it_names_are_pulled_with_the_jobs_token(hall, told):
     manifest = pull(hall, addresses(told), told["oci_token"])
 
@@ -51,6 +49,7 @@ def test_the_manifest_and_what_it_names_are_pulled_with_the_jobs_token(hall, tol
     assert layer["size"] == len(PACKAGE)
 
 
+@pytest.mark.exhaustive
 def test_head_says_the_same_without_the_body(hall, told):
     answer = pull(hall, addresses(told), told["oci_token"], "HEAD")
 
@@ -59,10 +58,12 @@ def test_head_says_the_same_without_the_body(hall, told):
     assert int(answer.headers["Content-Length"]) > 0
 
 
+@pytest.mark.exhaustive
 def test_the_registry_says_that_it_is_one(hall, told):
     assert pull(hall, "/v2/", told["oci_token"]).headers["Docker-Distribution-Api-Version"] == "registry/2.0"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("token", [None, "nonsense", "a.b.c", ""])
 def test_without_a_good_token_there_is_a_challenge(hall, told, token):
     answer = pull(hall, addresses(told), token)
@@ -72,14 +73,12 @@ def test_without_a_good_token_there_is_a_challenge(hall, told, token):
     assert answer.json()["errors"][0]["code"] == "UNAUTHORIZED"
 
 
-@pytest.mark.gate
 def test_a_token_signed_by_somebody_else_opens_nothing(hall, told):
     head, body, _ = told["oci_token"].split(".")
 
     assert pull(hall, "/v2/", f"{head}.{body}.{'A' * 43}").status_code == 401
 
 
-@pytest.mark.gate
 def test_another_repository_is_denied(hall, told):
     other = factories.work(package=factories.package(b"PK other"))
 
@@ -88,6 +87,7 @@ def test_another_repository_is_denied(hall, told):
     assert (answer.status_code, answer.json()["errors"][0]["code"]) == (403, "DENIED")
 
 
+@pytest.mark.exhaustive
 def test_another_digest_is_unknown(hall, told):
     project = told["config"]["project"]
     unknown = "sha256:" + "0" * 64
@@ -97,6 +97,7 @@ def test_another_digest_is_unknown(hall, told):
     assert pull(hall, f"/v2/{project}/blobs/{unknown}", told["oci_token"]).json()["errors"][0]["code"] == "BLOB_UNKNOWN"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("method", ["POST", "PUT", "PATCH", "DELETE"])
 def test_the_registry_is_only_read(hall, told, method):
     answer = pull(hall, addresses(told), told["oci_token"], method)
@@ -104,7 +105,6 @@ def test_the_registry_is_only_read(hall, told, method):
     assert (answer.status_code, answer.headers["Allow"]) == (405, "GET, HEAD")
 
 
-@pytest.mark.gate
 def test_a_token_is_good_for_ten_minutes(still_clock, hall, told, clock):
     for _ in range(9):
         clock.forward(seconds=66)
@@ -117,14 +117,12 @@ def test_a_token_is_good_for_ten_minutes(still_clock, hall, told, clock):
     assert pull(hall, "/v2/", told["oci_token"]).status_code == 401
 
 
-@pytest.mark.gate
 def test_a_token_dies_with_its_lease(hall, told, clock):
     clock.forward(seconds=101)
 
     assert pull(hall, "/v2/", told["oci_token"]).status_code == 401
 
 
-@pytest.mark.gate
 @pytest.mark.parametrize("end", ["finished", "cancelled"])
 def test_a_token_dies_with_its_job(hall, told, end):
     if end == "finished":
@@ -136,6 +134,7 @@ def test_a_token_dies_with_its_job(hall, told, end):
     assert pull(hall, "/v2/", told["oci_token"]).status_code == 401
 
 
+@pytest.mark.exhaustive
 def test_a_problem_without_a_package_has_an_image_without_layers(hall, wire):
     hall.submit()
     told = wire.ask("ready")
@@ -149,6 +148,7 @@ def skopeo(hall, told, target, token):
     return subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.skipif(shutil.which("skopeo") is None, reason="needs skopeo: apt-get install skopeo")
 def test_skopeo_copies_a_package_and_only_with_the_jobs_token(hall, told, tmp_path, clock):
     copied = skopeo(hall, told, tmp_path / "image", told["oci_token"])

@@ -12,8 +12,6 @@ from tests import factories
 from tests.support.channel import ACCEPTED, OPERATOR, Hall, is_quiet, lines_at, serving, sockets, stored, workers
 from tests.support.patience import until
 
-pytestmark = pytest.mark.exhaustive
-
 
 @pytest.fixture(scope="module")
 def elsewhere(movable_clock):
@@ -31,6 +29,7 @@ def halls(served, elsewhere, clock):
     until(is_quiet)
 
 
+@pytest.mark.exhaustive
 def test_a_cut_run_goes_on_through_another_process_and_its_result_is_kept_once(halls, clock):
     here, there = halls
     runner = here.runner()
@@ -58,6 +57,7 @@ def test_a_cut_run_goes_on_through_another_process_and_its_result_is_kept_once(h
     assert (Outcome.objects.filter(job=job).count(), stored(job).fence) == (1, 1)
 
 
+@pytest.mark.exhaustive
 def test_an_operators_cancel_reaches_a_run_that_went_on_through_another_process(halls):
     here, there = halls
     runner = here.runner()
@@ -74,6 +74,7 @@ def test_an_operators_cancel_reaches_a_run_that_went_on_through_another_process(
     assert stored(job).state == "cancelled"
 
 
+@pytest.mark.exhaustive
 def test_the_older_connection_is_closed_by_a_process_that_only_hears_of_the_newer(halls):
     here, there = halls
     runner = here.runner()
@@ -87,6 +88,7 @@ def test_the_older_connection_is_closed_by_a_process_that_only_hears_of_the_newe
     assert second.ask("heartbeat") == {"event": "ack"}
 
 
+@pytest.mark.exhaustive
 def test_work_and_the_end_of_a_key_are_told_to_a_poll_in_whichever_process(halls):
     here, there = halls
     polls = {}
@@ -109,6 +111,7 @@ def holds(worker: int, inode: str) -> bool:
     return f"socket:[{inode}]" in sockets(worker)
 
 
+@pytest.mark.exhaustive
 def test_a_run_survives_the_death_of_its_worker_process(movable_clock, clock):
     with serving(workers=2) as site, ExitStack() as lines:
         until(lambda: len(workers(site)) == 2)

@@ -11,9 +11,10 @@ from runners.agent.errors import Interrupted
 from runners.agent.sandbox import BoxSettings
 from tests.support.judging import never
 
-pytestmark = [pytest.mark.box, pytest.mark.each_user, pytest.mark.exhaustive]
+pytestmark = [pytest.mark.box, pytest.mark.each_user]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.languages("c")
 def test_the_table_shows_tests_a_second_in_the_box_beside_those_without_one(tmp_path, monkeypatch):
     monkeypatch.setattr(bench, "TESTS", 6)
@@ -27,6 +28,7 @@ def test_the_table_shows_tests_a_second_in_the_box_beside_those_without_one(tmp_
     assert all(int(rate) > 0 for row in rows for rate in row[1:])
 
 
+@pytest.mark.exhaustive
 @pytest.mark.languages("c")
 def test_measuring_can_be_stopped(tmp_path):
     with pytest.raises(Interrupted):

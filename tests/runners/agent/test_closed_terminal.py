@@ -13,7 +13,7 @@ from tests.support.judging import PLAIN, zipped
 from tests.support.other_user import ROOT
 from tests.support.patience import until
 
-pytestmark = [pytest.mark.languages("python3"), pytest.mark.exhaustive]
+pytestmark = pytest.mark.languages("python3")
 
 
 SECOND_HANGUP = """
@@ -55,6 +55,7 @@ def judging(package, tmp_path):
         yield start
 
 
+@pytest.mark.exhaustive
 def test_it_gives_its_job_back(judging):
     ours, terminal = os.openpty()
     server, runner = judging(80, "env", "--default-signal=HUP", "setsid", "--ctty", terminal=terminal)
@@ -67,7 +68,6 @@ def test_it_gives_its_job_back(judging):
     assert server.called("release")
 
 
-@pytest.mark.gate
 def test_a_hangup_in_the_middle_of_stopping_does_not_freeze_it(judging):
     server, runner = judging(80, "env", "--default-signal=HUP", sys.executable, "-c", SECOND_HANGUP)
 
@@ -77,7 +77,6 @@ def test_a_hangup_in_the_middle_of_stopping_does_not_freeze_it(judging):
     assert server.called("release")
 
 
-@pytest.mark.gate
 def test_a_hangup_ends_a_drain(judging, tmp_path):
     log = tmp_path / "log"
     with log.open("w+") as terminal:
@@ -92,6 +91,7 @@ def test_a_hangup_ends_a_drain(judging, tmp_path):
     assert server.called("release")
 
 
+@pytest.mark.exhaustive
 def test_under_nohup_it_goes_on(judging):
     server, runner = judging(1, "nohup")
 

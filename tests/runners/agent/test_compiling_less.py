@@ -24,8 +24,6 @@ from runners.agent.worker.precompile import URGENT, Precompile
 from tests.support import needs
 from tests.support.judging import never
 
-pytestmark = pytest.mark.exhaustive
-
 HEADER = "#include <bits/stdc++.h>\n"
 (GO_CACHE,) = PRECOMPILERS["go"]
 SCRIPTED = replace(find_language("go"), compile=("go", "{source}"))
@@ -68,6 +66,7 @@ def has_file(compiler):
     return any(compiler.cache.root.glob("entries/precompiled-*"))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_rejudge_does_not_compile_again(judge, package, box, monkeypatch):
@@ -80,7 +79,6 @@ def test_a_rejudge_does_not_compile_again(judge, package, box, monkeypatch):
     assert "careful" in first.compiler_log == again.compiler_log
 
 
-@pytest.mark.gate
 @pytest.mark.each_user
 @pytest.mark.box
 def test_any_change_of_what_a_program_follows_from_compiles_again(scripted, tmp_path, monkeypatch):
@@ -103,7 +101,6 @@ def test_any_change_of_what_a_program_follows_from_compiles_again(scripted, tmp_
     assert compiled(scripted)[2] == 1
 
 
-@pytest.mark.gate
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_restarted_runner_compiles_again_only_if_a_library_was_edited(scripted, tmp_path, monkeypatch):
@@ -121,7 +118,6 @@ def test_a_restarted_runner_compiles_again_only_if_a_library_was_edited(scripted
     assert runs_after_a_restart() == 1
 
 
-@pytest.mark.gate
 @pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize("text", ["exit 1", "echo __TIME__ > main"])
@@ -129,6 +125,7 @@ def test_failures_and_programs_that_hold_the_time_are_not_kept(scripted, text):
     assert [compiled(scripted, text)[2] for _ in range(2)] == [1, 1]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_damaged_files_only_cost_a_compilation(scripted):
@@ -141,7 +138,6 @@ def test_damaged_files_only_cost_a_compilation(scripted):
     assert compiled(scripted) == (b"one\n", "careful\n", 1)
 
 
-@pytest.mark.gate
 def test_kept_programs_stay_within_their_capacity_and_the_least_used_go(tmp_path):
     programs, keys = ProgramCache(tmp_path, 25_000 * FOLDERS), [f"{FOLDERS * number:x}" for number in range(4)]
     for key, size in zip(keys, (10_000, 10_000, 10_000, 30_000), strict=True):
@@ -154,7 +150,6 @@ def test_kept_programs_stay_within_their_capacity_and_the_least_used_go(tmp_path
     assert {path.name for path in tmp_path.glob("*/*")} == {keys[0], keys[2]}
 
 
-@pytest.mark.gate
 @pytest.mark.each_user
 @pytest.mark.box
 def test_what_one_compilation_writes_reaches_no_other(scripted):
@@ -168,6 +163,7 @@ def test_what_one_compilation_writes_reaches_no_other(scripted):
     assert compiled(scripted, "cp .cache/go-build/library main") == (b"ours\n", "", 1)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_precompiled_file_is_read_from_the_disk_once(scripted, monkeypatch):
@@ -178,6 +174,7 @@ def test_a_precompiled_file_is_read_from_the_disk_once(scripted, monkeypatch):
     assert compiled(scripted, "cp .cache/go-build/library main") == (b"ours\n", "", 1)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_packages_own_time_holds_for_the_compiler_whatever_is_precompiled(scripted):
@@ -188,6 +185,7 @@ def test_a_packages_own_time_holds_for_the_compiler_whatever_is_precompiled(scri
     assert [Source("a", {}, asked=RunLimits(ms, 0)).limits.cpu_ms for ms in (0, 90_000)] == [60_000, 90_000]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_no_file_is_made_for_the_jurys_programs(scripted):
@@ -196,6 +194,7 @@ def test_no_file_is_made_for_the_jurys_programs(scripted):
     assert not scripted.missed
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_file_is_made_after_a_submission_lacked_it_and_in_a_pause(scripted):
@@ -210,6 +209,7 @@ def test_a_file_is_made_after_a_submission_lacked_it_and_in_a_pause(scripted):
     assert has_file(scripted)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize("cores", [1, 2])
@@ -222,6 +222,7 @@ def test_a_runner_without_a_pause_makes_it_on_a_spare_core(scripted, monkeypatch
     assert has_file(scripted) == (cores == 2)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_nobody_waits_for_a_file_that_is_being_made(scripted):
@@ -231,6 +232,7 @@ def test_nobody_waits_for_a_file_that_is_being_made(scripted):
     assert meanwhile == [(b"one\n", "careful\n", 1)]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_file_that_cannot_be_made_is_tried_once(scripted, monkeypatch):
@@ -242,7 +244,6 @@ def test_a_file_that_cannot_be_made_is_tried_once(scripted, monkeypatch):
     assert len(scripted.box.commands) == 1
 
 
-@pytest.mark.gate
 def test_sealed_copies_stay_within_their_capacity_and_the_least_used_go(tmp_path):
     files = SealedFiles(capacity=10)
 
@@ -277,7 +278,6 @@ def best_sample(text, beside=None):
     return usable[0].sample if usable else ""
 
 
-@pytest.mark.gate
 @pytest.mark.parametrize(
     ("text", "precompiled"),
     [
@@ -309,13 +309,13 @@ def test_only_headers_that_a_source_begins_with_are_precompiled(text, precompile
     assert best_sample(text) == including(precompiled)
 
 
-@pytest.mark.gate
 def test_headers_must_suit_every_source_and_no_file_may_be_called_like_one():
     assert best_sample(including("iostream vector"), {"b.cpp": including("vector"), "b.h": ""}) == including("vector")
     assert best_sample('#include "bits/stdc++.h"\n', {"bits/stdc++.h": ""}) == ""
     assert best_sample('#include "math.h"\n#include <vector>\n', {"math.h": "#define private public"}) == ""
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_headers_give_the_same_program_and_the_same_errors(real):
     needs.languages("cpp11")
@@ -335,6 +335,7 @@ def test_headers_give_the_same_program_and_the_same_errors(real):
     assert [precompiler.sample for _, precompiler in real.missed] == [including("iostream cmath")]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_one_file_of_all_headers_serves_as_the_first_header_and_as_a_later_one(real):
     needs.languages("cpp11")
@@ -351,6 +352,7 @@ def test_one_file_of_all_headers_serves_as_the_first_header_and_as_a_later_one(r
     assert not real.missed
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_javac_gives_the_same_program_with_its_archive(real):
     needs.languages("java")
@@ -362,14 +364,12 @@ def test_javac_gives_the_same_program_with_its_archive(real):
     assert NAME in real.box.commands[0].data
 
 
-@pytest.mark.gate
 @pytest.mark.parametrize("asking", ['#if __has_include(".precompiled.gch")', "#if __has_\\\r\ninclude_next(<a>)", '#if __has_embed("a")'])
 def test_a_source_that_looks_for_files_is_compiled_without_a_precompiled_one(asking):
     assert usable_files(f"{HEADER}{asking}\n#endif\n") == []
     assert usable_files(HEADER, {"a.h": asking}) == []
 
 
-@pytest.mark.gate
 def test_a_source_that_could_hide_its_question_gets_a_file_whose_name_it_cannot_know():
     command = Command(argv=("g++",), limits=COMPILE)
 

@@ -19,8 +19,6 @@ from tests.runners.agent.icpc import legacy, written
 from tests.support.judging import never
 from tests.support.patience import until
 
-pytestmark = pytest.mark.exhaustive
-
 DOUBLES = """import os, sys
 for number in range({rounds}):
     print(number, flush=True)
@@ -38,7 +36,6 @@ def ended(status, *, at, how=Ended.EXITED):
     return Outcome(how, status, 1, 1, 0, stdout=Mock(), stderr=b"", kept={}, ended_at=at)
 
 
-@pytest.mark.gate
 @pytest.mark.parametrize(
     ("program", "interactor", "dialogues"),
     [
@@ -57,7 +54,6 @@ def test_a_dialogue_is_repeated_only_if_the_machine_may_have_ended_it(program, i
     assert tools.sandbox.converse.call_count == dialogues
 
 
-@pytest.mark.gate
 def test_only_the_first_crash_in_a_submissions_dialogues_is_repeated():
     tools = Mock()
     tools.sandbox.converse.return_value = ended(1, at=1), ended(43, at=2)
@@ -98,6 +94,7 @@ def judge(box, toolchains, tmp_path):
     return judged
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize(
     ("source", "verdict", "lines"),
@@ -110,6 +107,7 @@ def test_a_short_dialogue_is_kept_whole(judge, source, verdict, lines):
     assert judge(3, source) == (verdict, {"beginning": lines, "end": "", "lines": lines.count("\n"), "faithful": True})
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_the_dialogue_of_a_program_that_is_too_slow_is_kept(judge):
     verdict, dialogue = judge(3, ANSWERS.format(rounds=1) + "input()\nwhile True: pass")
@@ -121,6 +119,7 @@ def test_the_dialogue_of_a_program_that_is_too_slow_is_kept(judge):
     assert dialogue == {"beginning": lines, "end": "", "lines": lines.count("\n"), "faithful": True}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_of_a_long_dialogue_the_beginning_and_the_end_are_kept(judge):
     _, dialogue = judge(1001, ANSWERS.format(rounds=1000) + "print(input(), flush=True); input()")
@@ -130,6 +129,7 @@ def test_of_a_long_dialogue_the_beginning_and_the_end_are_kept(judge):
     assert len(beginning) == len(end) == KEPT_LINES
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_second_run_that_ends_otherwise_says_so_and_leaves_no_descriptor(judge):
     source = "import os\ninput(); print(os.urandom(9).hex(), flush=True); input()"
@@ -142,6 +142,7 @@ def test_a_second_run_that_ends_otherwise_says_so_and_leaves_no_descriptor(judge
     until(lambda: len(list(Path("/proc/self/fd").iterdir())) <= before)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_test_that_passes_is_not_played_again(judge, monkeypatch):
     monkeypatch.setattr("runners.agent.engines.base.record", None)

@@ -16,7 +16,7 @@ from runners.agent.rules.languages import SEARCHED, find_toolchains
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.support.judging import never
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 
 LIMITS = RunLimits(20_000, 256 << 20)
 CACHED_RECURSION = """import sys, functools
@@ -114,11 +114,13 @@ def printed(executor, language, source):
         return outcome.stdout.read().strip() or outcome.stderr
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", HONEST)
 def test_an_honest_program_passes(trial_of, name):
     assert printed(*trial_of(name.partition(":")[0]), HONEST[name]) == b"7"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["c", "cpp", "python3", "pypy3", "java", "typescript"])
 def test_a_sound_library_passes_and_a_wrong_program_does_not(trial_of, name):
     built = compiled(*trial_of(name), "this is ( no program")
@@ -127,6 +129,7 @@ def test_a_sound_library_passes_and_a_wrong_program_does_not(trial_of, name):
     assert built.log
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("name", "source"),
     [
@@ -145,7 +148,6 @@ def test_what_cannot_start_does_not_compile(trial_of, monkeypatch, name, source)
     assert "main" in built.log.lower()
 
 
-@pytest.mark.gate
 @pytest.mark.parametrize("beginning", ['import fs from "fs"', "export const n = 1", "await 1", 'const fs = require("fs")'])
 def test_a_syntax_error_in_javascript_is_a_compilation_error(trial_of, beginning):
     built = compiled(*trial_of("javascript"), f"{beginning}\nconsole.log((7)")
@@ -155,6 +157,7 @@ def test_a_syntax_error_in_javascript_is_a_compilation_error(trial_of, beginning
     assert "SyntaxError" in built.log
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["rust", "rust2024"])
 def test_rust_of_2024_passes_whichever_edition_is_chosen(trial_of, name):
     trial_of("rust2024")
@@ -163,7 +166,6 @@ def test_rust_of_2024_passes_whichever_edition_is_chosen(trial_of, name):
     assert printed(*trial_of(name), source) == b"7"
 
 
-@pytest.mark.gate
 @pytest.mark.parametrize(("version", "is_offered"), [("1.63.0", False), ("1.85.0", True), ("1.100.1", True)])
 def test_an_edition_is_offered_only_where_the_compiler_has_it(tmp_path, version, is_offered):
     compiler = tmp_path / "rustc"
@@ -174,6 +176,7 @@ def test_an_edition_is_offered_only_where_the_compiler_has_it(tmp_path, version,
     assert list(find_toolchains(table, str(tmp_path)).languages) == ["rust"] + ["rust2024"] * is_offered
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["c", "cpp"])
 def test_a_char_is_signed_also_with_the_default_of_arm(trial_of, name):
     executor, language = trial_of(name)
@@ -184,6 +187,7 @@ def test_a_char_is_signed_also_with_the_default_of_arm(trial_of, name):
     assert printed(executor, on_arm, source) == b"1"
 
 
+@pytest.mark.exhaustive
 def test_a_cached_recursion_passes_unless_teams_are_warned(trial_of):
     executor, python = trial_of("python3")
     version = trial_program.version_line(executor.tools.sandbox, executor.tools.toolchains, python, never)
@@ -191,6 +195,7 @@ def test_a_cached_recursion_passes_unless_teams_are_warned(trial_of):
     assert (printed(executor, python, CACHED_RECURSION) == b"7") is not bool(python.note_with([version]))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("opening", "is_explained"), [("", True), ("#define ONLINE_JUDGE\n", False)])
 @pytest.mark.parametrize("local", ["int unused;", '#include "debug.h"'])
 def test_the_log_explains_that_online_judge_is_not_defined(trial_of, opening, local, is_explained):

@@ -20,7 +20,7 @@ from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import ADD, NEW, legacy, new, scoring
 from tests.support.judging import never
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 SUBTRACT = "a, b = map(int, input().split())\nprint(b - a)\n"
 
 
@@ -58,6 +58,7 @@ def judge(box, toolchains, cache, tmp_path):
 DRAFT = NEW.replace("2025-09", "2023-07-draft")
 
 
+@pytest.mark.exhaustive
 def test_a_package_of_2023_07_draft_is_judged(judge):
     source = "import sys\nprint(sum(map(int, input().split())) if sys.argv[1:] in ([], ['-n', '3']) else 0)\n"
     files = new(**{"data/secret/1.args": "-n 3\n", "data/sample/statement/9.in": "no test\n", "data/sample/statement/9.ans": "\n"})
@@ -70,12 +71,14 @@ def test_a_package_of_2023_07_draft_is_judged(judge):
     assert judge(files | {"data/secret/1.ans": "60\n"}, source).verdict == "Wrong answer"
 
 
+@pytest.mark.exhaustive
 def test_a_package_with_samples_only_is_judged_by_them(judge):
     files = {name: text for name, text in legacy().items() if not name.startswith("data/secret")}
 
     assert [(one.verdict, one.score) for one in (judge(files, ADD), judge(files, "print(0)"))] == [("Accepted", 1), ("Wrong answer", 0)]
 
 
+@pytest.mark.exhaustive
 def test_constants_stand_in_programs_and_settings_but_not_in_tests(judge):
     check = "import sys\nassert sys.argv[4:] == ['7']\nsys.exit(42 if int(sys.stdin.read()) <= {{most}} and '{{odd}}'[0] == '{' else 43)\n"
     files = new("constants: {most: 7}\n", **{"output_validator/v.py": check, "include/python3/limits.py": "MOST = {{most}}\n"})
@@ -99,6 +102,7 @@ OWN = {
 }
 
 
+@pytest.mark.exhaustive
 def test_a_packages_own_grader_decides_of_its_folder(judge):
     one_wrong = "a, b = map(int, input().split())\nprint(0 if a == 5 else a + b)"
     points, plain = scoring(OWN), legacy() | OWN
@@ -109,6 +113,7 @@ def test_a_packages_own_grader_decides_of_its_folder(judge):
         judge(points, "print(0)")
 
 
+@pytest.mark.exhaustive
 def test_flags_of_the_default_grader_count_in_pass_fail_problems_too(judge):
     files = legacy() | {"data/secret/testdata.yaml": "on_reject: continue\ngrader_flags: accept_if_any_accepted\n"}
     crashes_and_fails = "a, b = map(int, input().split())\nprint(a + b if a == 1 else 0)\nexit(a == 5)"
@@ -131,6 +136,7 @@ def test_a_scoring_problem_of_2025_09_is_judged_from_end_to_end(judge):
 ANSWERS = new("type: submit-answer\n")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("name", "files", "verdict"),
     [
@@ -146,6 +152,7 @@ def test_answers_to_a_submit_answer_problem_are_compared(judge, name, files, ver
     assert judge(ANSWERS, packed(files).getvalue(), "zip", name).verdict == verdict
 
 
+@pytest.mark.exhaustive
 def test_one_answer_needs_no_archive_and_a_validator_may_read_it(judge):
     check = "import sys\nsys.exit(42 if sys.stdin.read().strip() == open(sys.argv[2]).read().strip() else 43)\n"
     files = {name: text for name, text in ANSWERS.items() if not name.startswith("data/secret/2")} | {"output_validator/v.py": check}
@@ -163,6 +170,7 @@ sys.exit(42 if len(open(entry).read()) <= int(most[0]) else 43)
 """
 
 
+@pytest.mark.exhaustive
 def test_a_static_validator_reads_the_sources(judge):
     files = new(
         **{
@@ -177,7 +185,6 @@ def test_a_static_validator_reads_the_sources(judge):
     assert (judgement.verdict, judgement.tests[1].reason) == ("Wrong answer", "refused by the static validator")
 
 
-@pytest.mark.gate
 @pytest.mark.parametrize("more", [{}, {"output_validator/data.txt": "kept"}])
 def test_an_output_validator_finds_the_source_and_imports_nothing_of_it(judge, more):
     validator = f"""import glob, sys
@@ -195,6 +202,7 @@ sys.exit(42 if len(texts) == 1 and "# short" in texts[0] else 43)"""
     assert judge(files, forged, name="helpful.py").verdict == "Wrong answer"
 
 
+@pytest.mark.exhaustive
 def test_answers_that_a_package_brings_along_are_verified(tmp_path):
     folder = tmp_path / "package"
     files = {name: text for name, text in ANSWERS.items() if not name.startswith("submissions/")}

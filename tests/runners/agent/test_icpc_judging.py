@@ -19,7 +19,7 @@ from tests.support.judging import never
 from tests.support.levels import first_in_gate
 from tests.support.patience import until
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 
 
 @pytest.fixture(scope="module")
@@ -46,6 +46,7 @@ def statuses(judgement):
     return [one.status for one in judgement.tests]
 
 
+@pytest.mark.exhaustive
 def test_an_accepted_submission_is_worth_one(judge):
     judgement = judge(legacy(), ADD)
 
@@ -54,6 +55,7 @@ def test_an_accepted_submission_is_worth_one(judge):
     assert [(group["group"], group["score"]) for group in details(judgement)["groups"]] == [("sample", 0), ("secret", 1)]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [
@@ -71,7 +73,6 @@ def test_every_word(judge, source, verdict):
     assert judge(legacy(), source, config=config).verdict == verdict
 
 
-@pytest.mark.gate
 def test_the_first_failing_test_decides_and_the_rest_is_not_run(judge):
     judgement = judge(new(), "a, b = map(int, input().split())\nexit(1) if a == 5 else print(0 if a == 20 else a + b)")
 
@@ -79,6 +80,7 @@ def test_the_first_failing_test_decides_and_the_rest_is_not_run(judge):
     assert statuses(judgement) == ["Accepted", "Wrong answer", "Skipped"]
 
 
+@pytest.mark.exhaustive
 def test_a_failed_sample_is_the_verdict_too(judge):
     judgement = judge(new(), "a, b = map(int, input().split())\nprint(0 if a == 1 else a + b)")
 
@@ -86,14 +88,12 @@ def test_a_failed_sample_is_the_verdict_too(judge):
     assert details(judgement)["groups"][1]["status"] == "Skipped"
 
 
-@pytest.mark.gate
 def test_told_so_by_the_configuration_all_tests_are_run(judge):
     source = "a, b = map(int, input().split())\nexit(1) if a == 5 else print(0 if a == 20 else a + b)"
 
     assert statuses(judge(new(), source, config={"allTests": True})) == ["Accepted", "Wrong answer", "Runtime error"]
 
 
-@pytest.mark.gate
 def test_each_test_has_its_own_arguments_flags_and_files(judge):
     files = new(
         **{
@@ -109,6 +109,7 @@ else: print(sum(map(int, input().split())) if sys.argv[1:] in ([], ['--add', 'a 
     assert judge(files, source).verdict == "Accepted"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.languages("cpp")
 def test_what_is_included_is_compiled_along_and_may_be_what_is_started(judge):
     driver = "#include <iostream>\nint add(int, int);\nint main() { int a, b; std::cin >> a >> b; std::cout << add(a, b); }\n"
@@ -119,7 +120,6 @@ def test_what_is_included_is_compiled_along_and_may_be_what_is_started(judge):
     assert judge(files, "def add(a, b): return a + b").verdict == "Accepted"
 
 
-@pytest.mark.gate
 def test_a_language_the_problem_excludes_is_a_verdict(judge):
     assert judge(new(yaml="languages: [cpp]\n"), ADD).verdict == "PolicyViolation"
 
@@ -144,6 +144,7 @@ sys.exit(42 if abs(int(said[0]) - int(wanted[0])) <= 1 else 43)
 CHECKED = legacy(CUSTOM, **{"output_validators/check.py": CHECK})
 
 
+@pytest.mark.exhaustive
 def test_a_custom_validator_decides_and_what_it_says_is_for_the_jury_only(judge):
     near = judge(CHECKED, "print(sum(map(int, input().split())) + 1)")
     far = judge(CHECKED, "print(9)")
@@ -154,6 +155,7 @@ def test_a_custom_validator_decides_and_what_it_says_is_for_the_jury_only(judge)
     assert "wanted" not in json.dumps(details(far))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("said", ["exit 0", "exit 1", "exit 41", "exit 44", "crash", "raise", "sleep", "loop", "link"])
 def test_a_validator_that_fails_is_never_a_participants_verdict(judge, monkeypatch, said):
     monkeypatch.setattr("runners.agent.packages.icpc.limits.VALIDATION_MS", 300)
@@ -168,6 +170,7 @@ def test_a_validator_that_fails_is_never_a_participants_verdict(judge, monkeypat
 HOLDS = "import sys\nsys.exit(42 if sys.stdin.read().split() == open(sys.argv[2]).read().split() else 43)\n"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [(ADD, "Accepted"), ("import sys\nfor _ in range(200): sys.stdout.write('12 ' * 100_000)", "Wrong answer")],
@@ -188,6 +191,7 @@ sys.exit(42 if said.split() == wanted.split() else 43)
 """
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [(ADD, "Accepted"), ("print(4)", "Wrong answer"), ("import sys; sys.stdout.write(chr(1) * (8 << 20))", "Wrong answer")],
@@ -197,6 +201,7 @@ def test_a_validator_can_quote_all_that_a_submission_writes(judge, source, verdi
     assert judge(new(**{"output_validator/v.py": QUOTES}), source).verdict == verdict
 
 
+@pytest.mark.exhaustive
 def test_all_of_several_validators_must_accept(judge):
     odd = "import sys\nsys.exit(42 if int(sys.stdin.read()) % 2 else 43)\n"
     small = "import sys\nsys.exit(42 if int(sys.stdin.read()) < 50 else 43)\n"
@@ -205,6 +210,7 @@ def test_all_of_several_validators_must_accept(judge):
     assert [judge(files, f"print({said})").verdict for said in (7, 8, 51)] == ["Accepted", "Wrong answer", "Wrong answer"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.languages("cpp")
 def test_a_validator_may_bring_its_own_build_script(judge):
     build = "#!/bin/sh -e\ng++ -O1 -o checker parts/check.cc\nprintf '#!/bin/sh\\nexec ./checker \"$@\"\\n' > run\nchmod +x run\n"
@@ -216,6 +222,7 @@ def test_a_validator_may_bring_its_own_build_script(judge):
         judge(new(**{"output_validator/v/build": "#!/bin/sh\nfalse\n"}), "print(7)")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.languages("cpp")
 def test_a_validator_of_several_cpp_files_is_compiled_together(judge):
     files = new(
@@ -259,6 +266,7 @@ QUICK = {"limits": {"timeMs": 300, "memoryBytes": 64 << 20}}
 MANY = "for n in range(10): print(99, flush=True); input()\n"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [
@@ -290,6 +298,7 @@ def test_a_dialogue_is_decided_as_the_format_says(judge, source, verdict):
     assert judge(GUESSED, source, config=QUICK).verdict == verdict
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("last_line", "verdict"),
     [
@@ -302,6 +311,7 @@ def test_after_acceptance_it_counts_how_a_program_ends_and_not_what_it_writes(ju
     assert judge(GUESSED, BISECT + last_line, config=QUICK).verdict == verdict
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("guess", [500, 501])
 def test_a_validator_that_fails_in_a_dialogue_is_the_jurys_fault_whatever_the_submission_does(judge, guess):
     for rest in ("input()", "while True: pass"):
@@ -313,7 +323,6 @@ NAIVE = "import sys\nprint(1, flush=True)\nsys.exit(42 if input() == '2' else 43
 """It ends with a traceback when the submission leaves before it has said something."""
 
 
-@pytest.mark.gate
 @first_in_gate(
     ("source", "verdict"),
     [
@@ -329,6 +338,7 @@ def test_nobody_escapes_a_verdict_by_leaving_a_validator_that_cannot_bear_it(jud
     assert judge(legacy(INTERACTIVE, **{"output_validators/naive.py": NAIVE}), source, config=QUICK).verdict == verdict
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("source", "verdict"), [("input(); print(2)", "Accepted"), ("import os\nwhile True: os.write(1, b'x' * 65536)", "Wrong answer")]
 )
@@ -357,7 +367,6 @@ COUNTED = new(
 COUNTED["problem.yaml"] = COUNTED["problem.yaml"].replace("{time_limit: 1}", "{time_limit: 1, validation_passes: 3}") + "type: multi-pass\n"
 
 
-@pytest.mark.gate
 def test_another_pass_follows_while_the_validator_asks_for_it_and_feedback_stays(judge):
     judgement = judge(COUNTED, "print(int(input()) - 1)")
 
@@ -365,11 +374,13 @@ def test_another_pass_follows_while_the_validator_asks_for_it_and_feedback_stays
     assert "pass with 3 | pass with 2 | pass with 1" in judgement.tests[0].log
 
 
+@pytest.mark.exhaustive
 def test_a_pass_that_fails_is_the_tests_verdict(judge):
     assert judge(COUNTED, "n = int(input())\nprint(n - 1 if n > 1 else 5)").verdict == "Wrong answer"
     assert judge(COUNTED, "n = int(input())\nexit(1) if n == 2 else print(n - 1)").verdict == "Runtime error"
 
 
+@pytest.mark.exhaustive
 def test_each_pass_has_the_whole_time_and_the_costliest_counts(judge):
     code = "import time\nn = int(input())\nwhile time.process_time() < .2: pass\nprint(n - 1)"
     judgement = judge(COUNTED, code)
@@ -378,6 +389,7 @@ def test_each_pass_has_the_whole_time_and_the_costliest_counts(judge):
     assert 200 <= judgement.tests[0].time_ms < 600, "not the sum of three"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("said", "why"), [("both", "rejected and asked for another pass"), ("ever", "more than 3 passes")])
 def test_a_validator_that_asks_wrongly_is_the_jurys_fault(judge, said, why):
     with pytest.raises(InfrastructureFailure, match=why):
@@ -393,6 +405,7 @@ sys.exit(42)
 """
 
 
+@pytest.mark.exhaustive
 def test_a_problem_may_be_both_interactive_and_multi_pass(judge):
     files = COUNTED | {"output_validator/passes.py": TALKS}
     files["problem.yaml"] = files["problem.yaml"].replace("type: multi-pass", "type: [interactive, multi-pass]")
@@ -401,6 +414,7 @@ def test_a_problem_may_be_both_interactive_and_multi_pass(judge):
     assert judge(files, "n = int(input())\nprint(n - 1 if n > 1 else 5)").verdict == "Wrong answer"
 
 
+@pytest.mark.exhaustive
 def test_descriptors_do_not_leak(judge, box):
     def open_now():
         box.discard_prepared()  # each box that waits for the next run holds some
@@ -418,6 +432,7 @@ def test_descriptors_do_not_leak(judge, box):
     until(lambda: open_now() <= before)
 
 
+@pytest.mark.exhaustive
 def test_a_folder_without_settings_is_not_a_group(judge):
     files = {name: text for name, text in new("type: scoring\n").items() if "secret" not in name}
     files["data/secret/g/test_group.yaml"] = "max_score: 100\nscore_aggregation: sum\n"
@@ -427,7 +442,6 @@ def test_a_folder_without_settings_is_not_a_group(judge):
     assert judge(files, ADD).score == 75
 
 
-@pytest.mark.gate
 def test_the_limit_on_source_code_is_enforced_without_the_included_files(judge):
     files = legacy("limits: {code: 1}") | {"include/default/table.txt": "x" * 5000}
     refused = judge(files, ADD.ljust(1025, "#"))
@@ -436,6 +450,7 @@ def test_the_limit_on_source_code_is_enforced_without_the_included_files(judge):
     assert judge(files, ADD.ljust(1024, "#")).verdict == "Accepted"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.languages("java")
 def test_an_included_main_class_is_started_and_not_the_teams(judge):
     driver = """public class Main { public static void main(String[] a) {
@@ -445,12 +460,14 @@ def test_an_included_main_class_is_started_and_not_the_teams(judge):
     assert judge(new() | {"include/java/Main.java": driver}, source, "java", "Sol (1).java").verdict == "Accepted"
 
 
+@pytest.mark.exhaustive
 def test_a_legacy_driver_is_started_in_its_subfolder(judge):
     driver = "import os\nexec(open(os.path.dirname(__file__) + '/../a.py').read())\nprint(add(*map(int, input().split())))"
 
     assert judge(legacy() | {"include/python3/jury/main.py": driver}, "def add(a, b): return a + b").verdict == "Accepted"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.languages("c")
 def test_a_compiled_program_finds_the_included_files(judge):
     source = '#include <stdio.h>\nint main() { int a, b; scanf("%d %d", &a, &b); printf("%d", a + b); return !fopen("d.txt", "r"); }'
@@ -458,12 +475,14 @@ def test_a_compiled_program_finds_the_included_files(judge):
     assert judge(new() | {"include/default/d.txt": "7"}, source, "c", "a.c").verdict == "Accepted"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.languages("cpp")
 @pytest.mark.parametrize("code", ["consteval int f() { return 42; }", "int f() { int concept = 42; return concept; }"])
 def test_a_validator_may_be_of_cpp_20_or_of_17(judge, code):
     assert judge(new() | {"output_validator/v.cpp": code + " int main() { return f(); }"}, "").verdict == "Accepted"
 
 
+@pytest.mark.exhaustive
 def test_a_large_test_is_read_from_the_disk_and_is_not_the_programs_memory(judge, monkeypatch):
     monkeypatch.setattr("runners.agent.sandbox.memfd.MOST_IN_MEMORY", 1)
     validator = "import os, sys\nsys.exit(42 if int(input()) == os.fstat(os.open(sys.argv[1], os.O_RDONLY)).st_size else 43)"
@@ -476,6 +495,7 @@ def test_a_large_test_is_read_from_the_disk_and_is_not_the_programs_memory(judge
     assert (judgement.tests[1].memory_bytes or 0) < 32 << 20
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("most", ["100", "unbounded"])
 def test_a_failed_sample_that_is_required_gives_the_verdict(judge, most):
     files = {"data/secret/test_group.yaml": f"max_score: {most}\nrequire_pass: sample\n", "output_validator/v.py": "exit(43)"}
@@ -485,6 +505,7 @@ def test_a_failed_sample_that_is_required_gives_the_verdict(judge, most):
     assert (judgement.verdict, judgement.score) == ("Wrong answer", 0)
 
 
+@pytest.mark.exhaustive
 def test_points_without_a_bound_are_reported_as_accepted_and_in_strict_json(judge):
     validator = "import sys\nopen(sys.argv[3] + 'score.txt', 'w').write('700')\nsys.exit(42)"
     files = {"data/secret/test_group.yaml": "max_score: unbounded\n", "output_validator/v.py": validator}
@@ -495,6 +516,7 @@ def test_points_without_a_bound_are_reported_as_accepted_and_in_strict_json(judg
     assert "Infinity" not in json.dumps(details(judgement))
 
 
+@pytest.mark.exhaustive
 def test_a_required_folder_of_samples_gives_the_verdict(judge):
     files = new("type: scoring\n") | {
         "data/sample/more/1.in": "1 2\n",
@@ -508,6 +530,7 @@ def test_a_required_folder_of_samples_gives_the_verdict(judge):
     assert (judgement.verdict, judgement.score) == ("Wrong answer", 0)
 
 
+@pytest.mark.exhaustive
 def test_a_required_sample_decides_also_when_all_tests_are_run(judge, monkeypatch):
     monkeypatch.setattr("runners.agent.packages.icpc.package.Package.wants_all_tests", lambda *_: True)
     files = new("type: scoring\n") | {"data/sample/1.in": "77\n", "data/secret/test_group.yaml": "require_pass: sample\n"}

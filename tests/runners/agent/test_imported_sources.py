@@ -5,10 +5,11 @@ import pytest
 from runners.agent.programs.compilation import Source, build
 from runners.agent.sandbox.memfd import Blob, holding
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 NODE = pytest.mark.languages("javascript")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("language", "ending", "main", "compiles"),
     [

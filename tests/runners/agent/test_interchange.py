@@ -11,8 +11,6 @@ from runners.agent.packages.standard_io.package import read_package
 from runners.agent.sandbox import BoxSettings
 from tests.support.judging import PLAIN, SUM
 
-pytestmark = pytest.mark.exhaustive
-
 PUBLISHED = """format: standard-io
 version: 1
 limits: {timeMs: 1000, memoryBytes: 268435456}
@@ -65,6 +63,7 @@ def test_every_key_of_the_published_format_is_known(published):
     assert read_package(published).notes == ()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize(
     ("said", "verdict", "score"),
@@ -76,6 +75,7 @@ def test_a_checker_says_its_judgement_in_words(published, judge, said, verdict, 
     assert (judgement.verdict, judgement.score) == (verdict, score)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize(("said", "why"), [("fails", "ended with 3"), ("much", "from 0 to 100: '101'")])
 def test_a_checker_that_fails_after_its_word_has_judged_nothing(published, judge, said, why):
@@ -83,11 +83,13 @@ def test_a_checker_that_fails_after_its_word_has_judged_nothing(published, judge
         judge(published, "python", "a.py", f"print('{said}')")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_submission_is_compiled_with_the_packages_files(published, judge):
     assert judge(published, "cpp", "a.cpp", FILES["solutions/model.cpp"]).verdict == "Accepted"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_participant_cannot_put_a_file_in_the_place_of_the_packages(package, judge):
     library = "int secret() { return 7; }\n"
@@ -99,6 +101,7 @@ def test_a_participant_cannot_put_a_file_in_the_place_of_the_packages(package, j
     assert judge(root, "cpp", "lib.cpp", main + "int secret() { return 8; }\n").verdict == "Compilation error"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.languages("cpp")
 def test_the_model_solutions_are_verified(published, tmp_path):
@@ -117,6 +120,7 @@ open(word, 'w').write({'right': 'OK\\n', 'half': 'OK\\n\\n50\\n'}.get(said, 'WRO
 """
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize(("said", "verdict", "score"), [("right", "Accepted", 10), ("half", "Partial", 5), ("x", "Wrong answer", 0)])
 def test_an_interactor_writes_its_judgement_to_a_file_and_needs_no_tests_of_the_package(package, judge, said, verdict, score):

@@ -14,7 +14,7 @@ from runners.agent.rules.verdicts import Verdict
 from tests.support.judging import PLAIN, SUM
 from tests.support.levels import first_in_gate
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 LIMITS = "limits: {timeMs: 500, memoryBytes: 67108864, outputBytes: 1000000}\n"
 GROUPS = LIMITS + "groups:\n- {group: 1, points: 40, examples: true}\n- {group: 2, points: 60}\n"
 TWO = SUM | {"2a": ("5 5\n", "10\n")}
@@ -45,6 +45,7 @@ JAVA = """public class Sum {
 }"""
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.parametrize("verdict", CPP)
 def test_every_word_in_cpp(package, judge, verdict):
@@ -54,12 +55,14 @@ def test_every_word_in_cpp(package, judge, verdict):
     assert judgement.score == (100 if verdict is Verdict.ACCEPTED else 0)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.parametrize("verdict", PYTHON)
 def test_every_word_in_python(package, judge, verdict):
     assert judge(package(LIMITS + "groups: [{group: 1, points: 1}]"), "python3", "a.py", PYTHON[verdict]).verdict == verdict
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_java_is_judged(package, judge):
     judgement = judge(package(PLAIN.replace("67108864", "268435456")), "java", "Sum.java", JAVA)
@@ -67,6 +70,7 @@ def test_java_is_judged(package, judge):
     assert (judgement.verdict, judgement.score) == ("Accepted", 100)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_a_python_program_may_use_several_processes(package, judge):
     source = """from multiprocessing import Lock, Pool, Queue, Value
@@ -82,6 +86,7 @@ if __name__ == '__main__':
     assert judge(package(), "python3", "a.py", source).verdict == "Accepted"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_an_idle_program_is_over_time_and_the_reason_says_idle(package, judge, monkeypatch):
     monkeypatch.setattr("runners.agent.sandbox.run.WALL_MS", 0)
@@ -93,7 +98,6 @@ def test_an_idle_program_is_over_time_and_the_reason_says_idle(package, judge, m
 
 
 @pytest.mark.each_user
-@pytest.mark.gate
 def test_a_failed_test_costs_its_group_and_the_rest_of_it_is_skipped(package, judge):
     source = "a, b = map(int, input().split())\nprint(0 if a == 1 else a + b)"
     judgement = judge(package(GROUPS, TWO), "python3", "a.py", source)
@@ -103,7 +107,6 @@ def test_a_failed_test_costs_its_group_and_the_rest_of_it_is_skipped(package, ju
 
 
 @pytest.mark.each_user
-@pytest.mark.gate
 def test_the_details_tell_all_but_the_answer(package, judge):
     root = package(GROUPS, {"1a": ("1 2\n", "314159265\n"), "2a": ("1 1\n", "271828182\n")})
     judgement = judge(root, "python3", "a.py", "print(7)")
@@ -120,7 +123,6 @@ def test_the_details_tell_all_but_the_answer(package, judge):
 
 
 @pytest.mark.each_user
-@pytest.mark.gate
 def test_a_language_the_assignment_excludes_is_a_verdict(package, judge):
     judgement = judge(package(), "python3", "a.py", "print(1)", {"languages": ["cpp"]})
 
@@ -128,24 +130,28 @@ def test_a_language_the_assignment_excludes_is_a_verdict(package, judge):
     assert judgement.tests == ()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_an_unknown_language_is_nobodys_verdict(package, judge):
     with pytest.raises(Unjudgeable, match="The language is not known here"):
         judge(package(), "cobol", "a.cob", "")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.parametrize("name", ["a.py", "a.txt", "a"])
 def test_an_extension_the_toolchain_does_not_take_is_a_compilation_error(package, judge, name):
     assert judge(package(), "cpp", name, CPP[Verdict.ACCEPTED]).verdict == "Compilation error"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.parametrize("name", ["решение.py", "a b.py", "-c.py", "../../evil.py", "x" * 300 + ".py", "", "a\nb.py", "main.PY"])
 def test_any_file_name_is_lived_with(package, judge, name):
     assert judge(package(), "python3", name, PYTHON[Verdict.ACCEPTED]).verdict == "Accepted"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_bytes_that_are_no_text_reach_the_compiler_as_they_are(package, judge):
     source = b"// \xc4\xe3\n" + CPP[Verdict.ACCEPTED].encode()
@@ -156,6 +162,7 @@ def test_bytes_that_are_no_text_reach_the_compiler_as_they_are(package, judge):
     assert "\0" not in refused.compiler_log
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "source",
     [
@@ -173,12 +180,14 @@ def test_a_source_that_attacks_the_compiler_is_a_compilation_error(package, judg
     assert len(judgement.compiler_log) <= 65536 + 100
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_an_enormous_array_is_over_memory_once_it_is_touched(package, judge):
     source = "static volatile char a[1u << 30]; int main() { for (unsigned long i = 0; i < sizeof a; i += 4096) a[i] = 1; }"
     assert judge(package(), "cpp", "a.cpp", source).verdict == "Memory limit exceeded"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_a_judging_that_is_cancelled_between_tests_gives_no_verdict(package, judge):
     # Each run asks at least once.
@@ -217,6 +226,7 @@ def checked(package):
     return package(CHECKED, {"1a": ("1", "3.0"), "1b": ("2", "3.0")}, {"checker/check.cpp": CHECKER})
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.parametrize(
     ("output", "verdict", "score"),
@@ -229,6 +239,7 @@ def test_a_checker_decides(checked, judge, output, verdict, score):
     assert (judgement.verdict, judgement.score) == (verdict, score)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.parametrize("output", ["66", "11"])
 @pytest.mark.languages("cpp")
@@ -237,6 +248,7 @@ def test_a_checker_that_fails_is_never_a_participants_verdict(checked, judge, ou
         judge(checked, "python3", "a.py", f"print({output})")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.languages("cpp")
 def test_a_checker_that_never_ends_is_never_a_participants_verdict(checked, judge, monkeypatch):
@@ -245,6 +257,7 @@ def test_a_checker_that_never_ends_is_never_a_participants_verdict(checked, judg
         judge(checked, "python3", "a.py", "print(77)")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.languages("cpp")
 def test_what_a_checker_says_is_for_the_jury_only(checked, judge):
@@ -254,6 +267,7 @@ def test_what_a_checker_says_is_for_the_jury_only(checked, judge):
     assert "expected 3" not in json.dumps(details(judgement))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_a_python_checker_that_crashes_did_not_refuse_anything(package, judge):
     config = PLAIN + "checker: {source: checker/c.py, language: python3}\n"
@@ -264,6 +278,7 @@ def test_a_python_checker_that_crashes_did_not_refuse_anything(package, judge):
         judge(root, "python3", "a.py", "print(3)")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.languages("cpp")
 def test_a_checker_that_does_not_compile_is_an_infrastructure_failure(package, judge):
@@ -281,6 +296,7 @@ if said.split() != wanted.split():
 CRASH = "Traceback (most recent call last):\\n  File 'x'"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [
@@ -306,6 +322,7 @@ def test_nobody_escapes_a_verdict_by_an_output_that_the_checker_cannot_bear(pack
     assert judge(root, "python3", "a.py", source).verdict == verdict
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.languages("cpp")
 def test_a_checker_is_built_once(checked, judge, monkeypatch):
@@ -339,7 +356,6 @@ while True:
 """
 
 
-@pytest.mark.gate
 @first_in_gate(
     ("source", "verdict"),
     [
@@ -371,6 +387,7 @@ sys.exit(0 if sys.stdin.readline() == 'done\\n' else 1)
 ENDLESS = '#include <cstdio>\nint main() { int x; do { puts("?"); fflush(stdout); } while (scanf("%d", &x) != 1 || x != 77); }\n'
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [
@@ -390,6 +407,7 @@ def test_a_participant_that_does_not_listen_cannot_break_the_interactor(package,
     assert judge(root, "python3", "a.py", source).verdict == verdict
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.parametrize(
     ("name", "language", "interactor"), [("i.cpp", "cpp", ENDLESS), ("i.py", "python3", "while True: print('?' * 99, flush=True)")]
@@ -408,6 +426,7 @@ if said != '3': sys.exit(f'expected 3 and not {said[:200]}')
 """
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [
@@ -428,6 +447,7 @@ def test_nobody_escapes_a_verdict_by_what_he_says_to_the_interactor(package, jud
     assert judge(root, "python3", "a.py", source).verdict == verdict
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_an_interactor_that_fails_is_never_a_participants_verdict(package, judge):
     config = PLAIN + "interactor: {source: i.py, language: python3}\n"
@@ -437,7 +457,6 @@ def test_an_interactor_that_fails_is_never_a_participants_verdict(package, judge
 
 
 @pytest.mark.each_user
-@pytest.mark.gate
 def test_the_jury_gets_the_data_of_failed_tests_and_participants_do_not(package, evidence):
     root = package(GROUPS, {"1a": ("1 2\n", "314159265\n"), "2a": ("1 1\n", "2\n")})
     source = "import sys\nprint('thinking', file=sys.stderr)\na, b = map(int, input().split())\nprint(a + b)"
@@ -452,6 +471,7 @@ def test_the_jury_gets_the_data_of_failed_tests_and_participants_do_not(package,
     assert test["message"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_only_the_beginning_of_long_data_is_sent_with_its_true_size(package, evidence):
     root = package(PLAIN, {"1a": ("1 2\n", "3\n")})
@@ -462,6 +482,7 @@ def test_only_the_beginning_of_long_data_is_sent_with_its_true_size(package, evi
     assert len(output["text"]) == 64 << 10
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_a_program_that_passes_every_test_sends_no_data(package, evidence):
     assert evidence(package(), PYTHON[Verdict.ACCEPTED]) == {}

@@ -16,8 +16,6 @@ from runners.agent.rules.languages import find_toolchains
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.support.judging import PLAIN, SUM, never
 
-pytestmark = pytest.mark.exhaustive
-
 LONG = {"go", "kotlin", "typescript"}
 """Their compilers take seconds."""
 
@@ -30,6 +28,7 @@ def roomy(mebibytes):
     return PLAIN.replace("67108864", str(mebibytes << 20)).replace("1000", "3000")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize("name", [pytest.param(one.id, marks=[pytest.mark.exhaustive] * (one.id in LONG)) for one in languages()])
@@ -72,6 +71,7 @@ print("done")""",
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize("name", GARBAGE)
 def test_what_a_program_keeps_counts_as_its_memory_and_not_what_it_has_dropped(package, judge, name):
@@ -81,6 +81,7 @@ def test_what_a_program_keeps_counts_as_its_memory_and_not_what_it_has_dropped(p
     assert [one.status for one in judgement.tests] == ["Accepted", "Memory limit exceeded"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.languages("csharp")
 def test_a_csharp_program_can_keep_most_of_its_memory_while_it_makes_garbage(package, judge):
@@ -99,6 +100,7 @@ SIZES = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize("name", SIZES)
 def test_a_runtime_has_the_same_sizes_on_every_machine(package, judge, name):
@@ -108,7 +110,6 @@ def test_a_runtime_has_the_same_sizes_on_every_machine(package, judge, name):
     assert judge(root, name, f"A{TABLE[name].extensions[0]}", program).verdict == "Accepted"
 
 
-@pytest.mark.gate
 @pytest.mark.parametrize(
     ("name", "language"),
     [("python", "python3"), ("Python3", "python3"), ("C++", "cpp"), ("c++17", "cpp17"), ("cpp17-gcc", "cpp17"), ("js", "javascript")],
@@ -117,6 +118,7 @@ def test_languages_are_known_by_the_names_that_clients_use(name, language):
     assert find_language(name) == TABLE[language]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_submission_and_a_configuration_may_use_any_of_the_names(package, judge):
@@ -127,6 +129,7 @@ def test_a_submission_and_a_configuration_may_use_any_of_the_names(package, judg
     assert judge(package(), "python", "a.py", ADD, {"languages": ["c++17"]}).verdict == "PolicyViolation"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize("language", ["python3", "pypy3"])
 @pytest.mark.parametrize("module", ["types", "heapq", "tokenize", "py_compile"])
@@ -136,7 +139,6 @@ def test_a_python_program_can_be_called_like_a_module_that_the_compiler_needs(pa
     assert judge(package(), language, f"{module}.py", "print(").verdict == "Compilation error"
 
 
-@pytest.mark.gate
 def test_a_file_without_a_language_is_taken_for_the_first_with_its_extension():
     assert [language_of(name) for name in ("a.cpp", "a.PY", "a.c")] == [TABLE["cpp"], TABLE["python3"], TABLE["c"]]
     assert language_of("a.txt") is None
@@ -145,6 +147,7 @@ def test_a_file_without_a_language_is_taken_for_the_first_with_its_extension():
 MAIN = "public static void main(String[] a) { var in = new java.util.Scanner(System.in); System.out.println(in.nextInt() + in.nextInt()); }"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize(
@@ -161,7 +164,6 @@ def test_a_java_class_may_have_any_name_whatever_its_file_is_called(package, jud
     assert judge(package(roomy(128)), "java", name, source).verdict == "Accepted"
 
 
-@pytest.mark.gate
 @pytest.mark.parametrize(
     "source",
     [
@@ -220,7 +222,6 @@ def judged(own, box, package, tmp_path):
     return verdict
 
 
-@pytest.mark.gate
 def test_an_operators_file_adds_and_changes_languages(own):
     found = own(OWN)
 
@@ -230,6 +231,7 @@ def test_an_operators_file_adds_and_changes_languages(own):
     assert {**found, "python3": None, "posix": None} == {**TABLE, "python3": None, "posix": None}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_submissions_in_an_operators_own_language_are_judged(judged):
@@ -237,6 +239,7 @@ def test_submissions_in_an_operators_own_language_are_judged(judged):
     assert judged(OWN, "sh", "a.sh", "if") == "Compilation error"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_compiler_that_refuses_everything_is_the_machines_fault(judged):
@@ -244,7 +247,6 @@ def test_a_compiler_that_refuses_everything_is_the_machines_fault(judged):
         judged(OWN.replace("sh -n {source}", "sh -c 'exit 1' {source}"), "sh", "a.sh", "read a b; echo $((a + b))")
 
 
-@pytest.mark.gate
 @pytest.mark.parametrize(
     ("text", "said"),
     [
@@ -265,7 +267,6 @@ def test_a_wrong_file_is_refused_with_its_fault(own, text, said):
     assert "languages.yaml" in refused.value.remedy
 
 
-@pytest.mark.gate
 def test_an_operators_file_that_is_not_there_is_refused(monkeypatch):
     monkeypatch.setenv("ASSIZE_LANGUAGES", "/nowhere")
     language_table.languages.cache_clear()
@@ -275,6 +276,7 @@ def test_an_operators_file_that_is_not_there_is_refused(monkeypatch):
     language_table.languages.cache_clear()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_csharp_has_its_big_integers(judge, package):
     source = """class A { static void Main() {
@@ -285,13 +287,13 @@ def test_csharp_has_its_big_integers(judge, package):
     assert judge(package(), "csharp", "a.cs", source).verdict == "Accepted"
 
 
-@pytest.mark.gate
 def test_the_environment_of_a_language_adds_to_that_of_its_family(own):
     found = own("go: {languages: {go: {environ: {GOGC: '50', GOPROXY: direct}}}}")
 
     assert found["go"].environ == {**TABLE["go"].environ, "GOGC": "50", "GOPROXY": "direct"}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.languages("java")
 @pytest.mark.parametrize("start", ["greedy.run()", "new Thread(greedy).start()"])

@@ -19,7 +19,7 @@ from runners.agent.rules.languages import find_toolchains
 from tests.support import needs
 from tests.support.judging import never
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 
 
 @pytest.fixture
@@ -76,6 +76,7 @@ def cut(path):
     path.write_bytes(path.read_bytes()[: path.stat().st_size // 2])
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("own", "name", "damage"),
     [
@@ -106,6 +107,7 @@ def test_damage_is_found_before_and_after_the_first_trial_until_it_is_mended(too
         Executor(tools, never).prove_running(language)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", [one.id for one in languages() if one.id in {one.family, "python3", "pypy3"}])
 def test_a_sound_library_is_tried_only_once(box, toolchains, monkeypatch, name):
     needs.languages(name)
@@ -115,6 +117,7 @@ def test_a_sound_library_is_tried_only_once(box, toolchains, monkeypatch, name):
     libraries.prove_library(box, toolchains, find_language(name), never)
 
 
+@pytest.mark.exhaustive
 def test_an_idle_runner_notices_a_new_library_and_then_damage(tools_of, folder):
     python, library = own_python(folder)
     known = compilers.Compilers(tools_of(python))

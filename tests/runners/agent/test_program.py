@@ -22,8 +22,6 @@ from tests.support.levels import first_in_gate
 from tests.support.other_user import ROOT, needs_root
 from tests.support.patience import until
 
-pytestmark = pytest.mark.exhaustive
-
 ACCEPTED = b"print(sum(map(int, input().split())))"
 SLEEPS = b"import time\ntime.sleep(600)"
 SLOW = b"import time\na, b = map(int, input().split())\ntime.sleep(5 * (a == 1))\nprint(a + b)"
@@ -91,7 +89,6 @@ def ended(process):
     return process.wait(60)
 
 
-@pytest.mark.gate
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_job_is_judged_in_the_box_from_claim_to_report(server, start, package):
@@ -105,6 +102,7 @@ def test_a_job_is_judged_in_the_box_from_claim_to_report(server, start, package)
     assert b"standard-io@1" in next(data for _, role, data in server.attached if role == "details")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.languages("python3")
 def test_an_unsafe_agent_says_so_in_every_result_and_on_its_terminal(server, start, package, tmp_path):
@@ -117,6 +115,7 @@ def test_an_unsafe_agent_says_so_in_every_result_and_on_its_terminal(server, sta
     assert "WITHOUT isolation" in (tmp_path / "one.log").read_text()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("members", "said"),
     [
@@ -137,6 +136,7 @@ def test_what_no_machine_can_judge_is_said_in_a_sentence(server, start, package,
     assert for_the_jury in b"".join(content for _, role, content in server.attached if role == "log").decode()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_a_package_that_is_not_valid_is_nobodys_to_judge(server, start, tmp_path):
     broken = zipped(made_package(tmp_path / "package", GROUPED, {"1a": ("5 5\n", None)}), tmp_path / "package.zip").read_bytes()
@@ -149,6 +149,7 @@ def test_a_package_that_is_not_valid_is_nobodys_to_judge(server, start, tmp_path
     assert result["failureReason"] == "The problem's package is not valid. The jury finds the reasons in the log."
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_terminated_agent_gives_its_job_back_and_ends_well(server, start, judging):
     agent = start()
@@ -164,6 +165,7 @@ CONTAINER = ("unshare", "--mount", "--pid", "--ipc", "--uts", "--cgroup", "--for
 """The namespaces that a container engine makes for a first process, without a root of its own."""
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs root, to make namespaces")
 def test_the_first_process_of_a_container_gives_its_job_back_and_ends_well(server, start, judging):
@@ -178,6 +180,7 @@ def test_the_first_process_of_a_container_gives_its_job_back_and_ends_well(serve
     assert server.results == {}
 
 
+@pytest.mark.exhaustive
 def test_an_idle_agent_ends_soon_after_it_is_told(server, start):
     agent = start("one", "--unsafe", "--wait-seconds", "600")
     server.until(lambda: server.called("claim"))
@@ -186,6 +189,7 @@ def test_an_idle_agent_ends_soon_after_it_is_told(server, start):
     assert ended(agent) == 0
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_an_agent_ends_whichever_of_its_threads_gets_the_signal(server, start):
     """A thread that starts a program can take a signal that was sent to the process."""
@@ -198,6 +202,7 @@ def test_an_agent_ends_whichever_of_its_threads_gets_the_signal(server, start):
     assert ended(agent) == 0
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_a_second_signal_ends_the_agent_at_once(server, start, package):
     server.misbehave("drip", "release")
@@ -211,6 +216,7 @@ def test_a_second_signal_ends_the_agent_at_once(server, start, package):
     assert ended(agent) == 128 + signal.SIGTERM, "it waited until its job was given back"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_job_of_a_killed_agent_is_finished_by_another(server, start, judging):
     agent = start("one")
@@ -225,6 +231,7 @@ def test_a_job_of_a_killed_agent_is_finished_by_another(server, start, judging):
     assert not server.released
 
 
+@pytest.mark.exhaustive
 def test_two_agents_that_evict_each_others_packages_judge_rightly(server, start, tmp_path):
     """There is room for one package, and there are three: each is thrown out while another agent may be reading it."""
     package = {}
@@ -243,6 +250,7 @@ def test_two_agents_that_evict_each_others_packages_judge_rightly(server, start,
     assert "Traceback" not in (tmp_path / "one.log").read_text() + (tmp_path / "two.log").read_text()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.languages("python3")
 def test_an_icpc_package_is_judged_from_claim_to_report(server, start, tmp_path):
@@ -255,6 +263,7 @@ def test_an_icpc_package_is_judged_from_claim_to_report(server, start, tmp_path)
     assert {"icpc@1", "standard-io@1", "output-only@1"} <= set(next(iter(server.runners.values()))["body"]["problemTypes"])
 
 
+@pytest.mark.exhaustive
 def test_a_revoked_agent_says_why_and_stops_with_a_code_of_its_own(server, start, tmp_path):
     agent = start("one", "--unsafe")
     server.until(lambda: server.called("claim"))
@@ -265,7 +274,6 @@ def test_a_revoked_agent_says_why_and_stops_with_a_code_of_its_own(server, start
     assert "revoked" in (tmp_path / "one.log").read_text()
 
 
-@pytest.mark.gate
 def test_an_agent_killed_while_it_made_its_key_starts_again_under_the_same_number(tmp_path):
     (tmp_path / f"key.{os.getpid()}").write_bytes(b"half")
 
@@ -273,6 +281,7 @@ def test_an_agent_killed_while_it_made_its_key_starts_again_under_the_same_numbe
     assert [path.name for path in tmp_path.iterdir()] == ["key"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.skipif(os.cpu_count() == 1, reason="needs two cores")
 @pytest.mark.languages("python3")
@@ -290,6 +299,7 @@ print(sum(map(int, input().split())))"""
     assert only_result(server)["verdict"] == "Accepted"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_two_agents_cannot_share_a_state(server, start, tmp_path):
     start("one", "--unsafe")
@@ -300,6 +310,7 @@ def test_two_agents_cannot_share_a_state(server, start, tmp_path):
     assert "another agent uses" in (tmp_path / "one.log").read_text()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("options", "said"),
     [
@@ -320,6 +331,7 @@ def test_what_cannot_work_is_refused_with_reason_and_remedy(start, tmp_path, opt
     assert "Remedy: " in log
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_only_a_sandbox_that_has_worked_makes_the_agent_wait_for_its_repair(server, start, tmp_path):
     without_sandbox = ("env", f"ASSIZE_BWRAP={tmp_path / 'missing'}")
@@ -338,6 +350,7 @@ def test_only_a_sandbox_that_has_worked_makes_the_agent_wait_for_its_repair(serv
     assert "this machine is unwell" in (tmp_path / "one.log").read_text()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_without_bubblewrap_the_agent_refuses_instead_of_judging_unsafely(server, tmp_path):
@@ -365,6 +378,7 @@ def _cli(*arguments, command=()):
     return subprocess.run(line, cwd=ROOT, capture_output=True, text=True, timeout=300, check=False)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.timeout(320)
 def test_the_doctor_finds_this_machine_fit(tmp_path):
@@ -376,6 +390,7 @@ def test_the_doctor_finds_this_machine_fit(tmp_path):
     assert "ms a start" in done.stdout
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize(
@@ -398,7 +413,6 @@ def test_a_bubblewrap_that_cannot_run_is_a_finding_of_the_doctor(tmp_path, monke
     assert "remedy: " in out.getvalue()
 
 
-@pytest.mark.gate
 @pytest.mark.box
 @first_in_gate("sign", [signal.SIGTERM, signal.SIGINT])
 def test_a_verification_that_is_told_to_stop_leaves_nothing_behind(verified, tmp_path, sign):
@@ -417,14 +431,12 @@ def test_a_verification_that_is_told_to_stop_leaves_nothing_behind(verified, tmp
     until(lambda: processes_named(key.removesuffix(".")) == [])
 
 
-@pytest.mark.gate
 def test_the_doctor_names_the_remedy_for_what_is_missing():
     from runners.agent.doctor import Finding
 
     assert str(Finding("box", False, "no bwrap", "install it")) == "BAD  box: no bwrap\n      remedy: install it"
 
 
-@pytest.mark.gate
 @pytest.mark.each_user
 def test_the_doctor_does_not_call_a_slow_start_or_a_missing_language_ok(monkeypatch, tmp_path):
     monkeypatch.setattr(doctor, "START_TARGET_MS", 0.0)
@@ -451,6 +463,7 @@ def verified(tmp_path):
     )
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_package_whose_submissions_keep_their_promises_is_verified(verified, tmp_path):
@@ -460,6 +473,7 @@ def test_a_package_whose_submissions_keep_their_promises_is_verified(verified, t
     assert "3 as expected, 0 not" in done.stdout
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_promise_not_kept_is_named_and_fails(verified):
@@ -470,6 +484,7 @@ def test_a_promise_not_kept_is_named_and_fails(verified):
     assert "BAD  accepted/d.py: Wrong answer" in done.stdout
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_an_invalid_package_is_refused_with_every_fault(tmp_path):
     root = made_package(tmp_path / "bad", "limits: {}\ncolour: red\ngroups: []\n", {})
@@ -484,6 +499,7 @@ CHECKER = (
 )
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @needs_root
 @pytest.mark.parametrize("first", [b"", b"import os; os.fchmod(0, 0)\n"], ids=["honest", "takes everybody's right to read its input"])
@@ -508,6 +524,5 @@ def test_an_unprivileged_agent_judges_as_well(server, anybody, readable, tmp_pat
     assert only_result(server)["verdict"] == "Accepted", said
 
 
-@pytest.mark.gate
 def test_no_process_of_a_box_is_left_by_all_this():
     until(lambda: processes_named(f"t{os.getpid()}") == [])

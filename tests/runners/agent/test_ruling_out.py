@@ -14,8 +14,6 @@ from runners.agent.sandbox import watch
 from runners.agent.sandbox.running import VesselBox
 from tests.runners.agent.jobs import number_problem
 
-pytestmark = pytest.mark.exhaustive
-
 DIALOGUE = {
     "problem.yaml": "name: Echo\nvalidation: custom interactive\n",
     ".timelimit": "0.1\n",
@@ -67,6 +65,7 @@ def disturbing(box, command_line, number):
     assert sent
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGTERM, signal.SIGSTOP])
 @pytest.mark.parametrize("package", [number_problem(time_s=0.3), DIALOGUE], ids=["plain", "dialogue"])
 def test_a_program_that_is_killed_or_stopped_from_outside_runs_again(jobs, box, package, number):
@@ -74,6 +73,7 @@ def test_a_program_that_is_killed_or_stopped_from_outside_runs_again(jobs, box, 
         assert jobs.verdict(package | {".timelimit": "0.3\n"}, SLOW_ECHO) == "Accepted"
 
 
+@pytest.mark.exhaustive
 def test_a_compiler_that_is_killed_from_outside_runs_again(jobs, box):
     source = "#include <iostream>\nint main() { int n; std::cin >> n; std::cout << n; }"
     with disturbing(box, b"cc1plus", signal.SIGKILL):
@@ -152,6 +152,7 @@ def slow_reader(monkeypatch):
     monkeypatch.setattr(watch.Watched, "pump", slowly)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("language", LINES)
 def test_no_output_is_lost_however_slowly_the_runner_reads(jobs, slow_reader, language):
     package = number_problem(time_s=5, answer=f"{LINE}\n" * 1000)
@@ -164,12 +165,14 @@ def test_no_output_is_lost_without_the_sandbox_either(unsafe_jobs, slow_reader):
     assert unsafe_jobs.verdict(package, LINES["python3"]) == "Accepted"
 
 
+@pytest.mark.exhaustive
 def test_no_output_is_lost_to_an_interactor_that_reads_slowly(jobs):
     check = "import sys, time\ntime.sleep(1)\nexit(42 if len(sys.stdin.read()) == 6_001_000 else 43)\n"
     package = DIALOGUE | {"output_validators/check/check.py": check, ".timelimit": "5\n"}
     assert jobs.verdict(package, LINES["javascript"], "javascript") == "Accepted"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("asked", ["-1, -1", "1 << 27, -1"])
 def test_a_program_can_ask_for_a_large_stack(jobs, asked):
     source = f"import resource\nresource.setrlimit(resource.RLIMIT_STACK, ({asked}))\nprint(input())"
@@ -198,6 +201,7 @@ LARGE_ARRAYS = "larger than the memory limit"
 FILLS = "for (auto &row : a) for (auto &cell : row) cell = 1;"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("language", "source", "verdict", "reason"),
     [
@@ -222,12 +226,10 @@ def checked_by(checker):
     return {"config.yml": config, "check.py": checker, "tests/1a.in": "1\n", "tests/1a.out": "1\n"}
 
 
-@pytest.mark.gate
 def test_a_checker_whose_thread_dies_accepts_nothing(jobs):
     assert "which is no judgement" in jobs.verdict(checked_by(PYTHON_THREAD), "print(2)")
 
 
-@pytest.mark.gate
 def test_a_checker_is_compiled_again_after_an_installed_header_has_changed(jobs, runs, tmp_path, monkeypatch):
     header = tmp_path / "testlib.h"
     monkeypatch.setattr(compiler, "EDITED_BY_HAND", (str(header),))

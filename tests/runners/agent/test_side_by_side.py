@@ -25,8 +25,6 @@ from tests.support.judging import never
 from tests.support.levels import first_in_gate
 from tests.support.patience import until
 
-pytestmark = pytest.mark.exhaustive
-
 GROUPS = "limits: {timeMs: 400, memoryBytes: 67108864}\ngroups:\n- {group: 1, points: 40}\n- {group: 2, points: 60}\n"
 TESTS = {f"{group}{letter}": (f"{number} 1\n", f"{number + 1}\n") for group in (1, 2) for number, letter in enumerate("abcde")}
 READ = "a, b = map(int, input().split())\n"
@@ -110,6 +108,7 @@ def icpc_tests():
     return {f"data/secret/{number}.{end}": text(number) for number in range(2, 8) for end, text in ends.items()}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize("name", PROGRAMS)
 def test_the_report_is_the_one_of_tests_in_sequence(package, judged, name):
@@ -118,6 +117,7 @@ def test_the_report_is_the_one_of_tests_in_sequence(package, judged, name):
     assert told(*judged(root, PROGRAMS[name], 4)) == told(*judged(root, PROGRAMS[name], 1))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize("source", ["print(a + b)", "print(0 if a == 4 else a + b)", "exit(1) if a == 5 else print(a + b)"])
 @pytest.mark.parametrize(
@@ -135,6 +135,7 @@ def test_so_it_is_in_every_kind_of_icpc_package(tmp_path, judged, files, source)
     assert told(*judged(root, source, 4)) == told(*judged(root, source, 1))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_checker_s_word_on_an_early_test_is_kept(package, judged):
@@ -147,6 +148,7 @@ def test_a_checker_s_word_on_an_early_test_is_kept(package, judged):
     assert evidence == {}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_programs_that_wait_are_over_sooner(package, judged, box):
@@ -159,7 +161,6 @@ def test_programs_that_wait_are_over_sooner(package, judged, box):
     assert together.most_at_once() == 4
 
 
-@pytest.mark.gate
 @pytest.mark.box
 @first_in_gate("name", ["too slow in the middle", "needs most of its time"])
 def test_what_met_a_limit_ran_alone_and_with_its_whole_time(package, judged, box, name):
@@ -194,7 +195,6 @@ class FirstRunsDiffer(Noted):
         return outcomes
 
 
-@pytest.mark.gate
 @pytest.mark.box
 @pytest.mark.parametrize(
     ("mistake", "verdict", "fewest_passed", "most_passed"),

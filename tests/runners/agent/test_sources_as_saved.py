@@ -6,8 +6,6 @@ from runners.agent.programs.compilation import main_class
 from runners.agent.rules.language_table import language_of
 from runners.agent.rules.source_text import as_utf8
 
-pytestmark = pytest.mark.exhaustive
-
 CONFIG = "limits: {timeMs: 20000, memoryBytes: 268435456}\ngroups: [{group: 1, points: 1}]\n"
 JAVA = "public class A { %s public static void main(String[] a) { System.out.println(%s); } }"
 PRINTS = {"a.py": "print('Süd€')", "A.java": JAVA % ("", '"Süd€"'), "a.cpp": '#include <cstdio>\nint main() { puts("Süd€"); }'}
@@ -39,6 +37,7 @@ def test_a_declared_encoding_is_left_to_the_language():
     assert as_utf8(raw) == (raw, "")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize(("name", "encoding"), [("a.py", "cp1252"), ("a.cpp", "utf-16"), ("A.java", "utf-8-sig"), ("A.java", "cp1252")])
 def test_the_encoding_does_not_change_the_verdict_and_a_guess_is_told(accepted, name, encoding):
@@ -55,6 +54,7 @@ NAMED = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize("name", ["queue.py", "big.C", "a_test.go", "math.pas"])
 def test_the_name_does_not_change_the_verdict(accepted, name):
@@ -69,6 +69,7 @@ SEVERAL = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize("name", SEVERAL)
 def test_a_program_may_have_several_files(accepted, name):
@@ -106,12 +107,14 @@ DEEP = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize("language", DEEP)
 def test_the_memory_can_be_used_as_stack(accepted, language):
     accepted(*DEEP[language], language=language)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_java_starts_with_its_whole_heap_and_one_array_can_take_most_of_it(accepted):
     accepted("A.java", JAVA % ("", "Runtime.getRuntime().totalMemory() > 240 << 20 ? (new byte[230 << 20])[0] + 7 : 0"))

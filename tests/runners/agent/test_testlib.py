@@ -10,7 +10,7 @@ from runners.agent.errors import InfrastructureFailure
 from runners.agent.sandbox import BoxSettings
 from tests.support.foreign_problems import CMS_CHECKER
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 CONFIG = "limits: {timeMs: 2000, memoryBytes: 67108864}\ngroups: [{group: 1, points: 100}]\n"
 CHECKER = "checker: {source: c.py, language: python3}\n"
 INTERACTOR = "interactor: {source: i.py, language: python3}\n"
@@ -28,6 +28,7 @@ def ending_with(package, message, code):
     return package(CONFIG + CHECKER, TESTS, {"checker/c.py": f"import sys\nprint({message!r}, file=sys.stderr)\nsys.exit({code})"})
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("reply", "verdict"), [("5", "Accepted"), ("999", "Wrong answer"), ("OK", "Wrong answer"), ("5!", "Wrong answer")])
 def test_the_checker_judges_the_file_of_an_interactor_that_accepted(package, judge, reply, verdict):
     root = package(CONFIG + CHECKER + INTERACTOR, TESTS, {"interactor/i.py": RELAYS, "checker/c.py": COMPARES})
@@ -35,6 +36,7 @@ def test_the_checker_judges_the_file_of_an_interactor_that_accepted(package, jud
     assert judge(root, "python3", "a.py", f"input(); print({reply!r})").verdict == verdict
 
 
+@pytest.mark.exhaustive
 def test_verify_warns_of_an_interactors_file_that_nothing_judges(package, tmp_path):
     root = package(CONFIG + INTERACTOR, TESTS, {"interactor/i.py": RELAYS, "submissions/accepted/a.py": "input(); print(5)"})
     out = io.StringIO()
@@ -44,6 +46,7 @@ def test_verify_warns_of_an_interactors_file_that_nothing_judges(package, tmp_pa
     assert "warning: accepted/a.py: the interactor wrote a file that no checker judges" in out.getvalue()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("message", "code", "score"),
     [
@@ -59,12 +62,14 @@ def test_partially_correct_is_a_percentage(package, judge, message, code, score)
     assert judge(ending_with(package, message, code), "python3", "a.py", "print(5)").score == score
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("message", "code", "limit"), [("points 30.0", 7, "from 0 to 1;"), ("partially correct (150)", 150, "0 to 100")])
 def test_points_out_of_range_name_the_range(package, judge, message, code, limit):
     with pytest.raises(InfrastructureFailure, match=limit):
         judge(ending_with(package, message, code), "python3", "a.py", "print(5)")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "code",
     [
@@ -80,6 +85,7 @@ def test_interactors_of_every_release_get_the_arguments_that_they_expect(package
     assert [judge(root, "python3", "a.py", f"print({n})").verdict for n in (5, 6)] == ["Accepted", "Wrong answer"]
 
 
+@pytest.mark.exhaustive
 def test_a_checker_made_for_cms_gets_its_order_of_files_and_gives_its_share(package, judge):
     root = package(CONFIG + CHECKER, TESTS, {"checker/c.py": CMS_CHECKER})
 
@@ -88,6 +94,7 @@ def test_a_checker_made_for_cms_gets_its_order_of_files_and_gives_its_share(pack
         judge(root, "python3", "a.py", "print(-1)")
 
 
+@pytest.mark.exhaustive
 def test_another_checker_may_print_a_number(package, judge):
     root = package(CONFIG + CHECKER, TESTS, {"checker/c.py": f"print(0)\n{COMPARES}"})
 

@@ -23,8 +23,6 @@ from tests.support.judging import zipped
 from tests.support.patience import until
 from tests.support.reading import words
 
-pytestmark = pytest.mark.exhaustive
-
 WRONG_THEN_SLOW = "a, b = map(int, input().split())\nif a == 20: print(0)\nelse:\n    while a == 5: pass\n    print(a + b)\n"
 JURY = {
     # Started from its first file by name, which needs the one beside it.
@@ -56,6 +54,7 @@ def agent(movable_clock, clock, tmp_path):
             sweep(find_hierarchy(), Settings(server="", state=state, name=name).box().key)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.languages("cpp")
 def test_an_agent_of_the_pool_judges_the_jurys_own_submissions_and_the_page_compares(agent, tmp_path):
     packed = zipped(written(tmp_path / "package", legacy(**JURY)), tmp_path / "package.zip")

@@ -15,7 +15,7 @@ from tests.support.channel import stored
 from tests.support.fleets import demand, submission
 from tests.support.patience import until
 
-pytestmark = [pytest.mark.languages("python3"), pytest.mark.exhaustive]
+pytestmark = pytest.mark.languages("python3")
 
 
 @pytest.fixture
@@ -39,6 +39,7 @@ def start(site, fleet, tmp_path):
         process.wait()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("transport", ["rest", "channel"])
 def test_a_member_drains_by_default_reports_its_job_takes_no_other_and_signs_off(start, fleet, tmp_path, transport):
     go = tmp_path / "go"
@@ -58,6 +59,7 @@ def test_a_member_drains_by_default_reports_its_job_takes_no_other_and_signs_off
     ledger.equal()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize("transport", ["channel", "rest"])
 def test_a_fleet_at_zero_is_a_fallback(start, fleet, tmp_path, clock, transport):
@@ -76,6 +78,7 @@ def test_a_fleet_at_zero_is_a_fallback(start, fleet, tmp_path, clock, transport)
     ledger.equal()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("seconds", "signals"), [("1", [signal.SIGTERM]), ("120", [signal.SIGTERM, signal.SIGINT])])
 def test_a_job_that_outlasts_the_drain_goes_back_uncounted(start, fleet, tmp_path, seconds, signals):
     job = submission(tmp_path / "never")
@@ -91,6 +94,7 @@ def test_a_job_that_outlasts_the_drain_goes_back_uncounted(start, fleet, tmp_pat
     assert not fleet.row.members.exists()
 
 
+@pytest.mark.exhaustive
 def test_a_runner_names_a_wrong_token_waits_for_a_place_and_ends_with_its_fleet(start, fleet, tmp_path):
     queue.resize_fleet(fleet.id, max_members=1)
     stranger, first = start("stranger", token="assize_fleet_wrong"), start("one", "--drain-seconds", "600")

@@ -17,7 +17,7 @@ from tests.support.fleets import submission
 from tests.support.machines import alerts
 from tests.support.patience import until
 
-pytestmark = [pytest.mark.languages("python3"), pytest.mark.exhaustive]
+pytestmark = pytest.mark.languages("python3")
 
 PROGRAM = """
 import os, sys, time
@@ -53,6 +53,7 @@ def start(site, fleet, tmp_path):
         process.wait()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("transport", ["rest", "channel"])
 def test_the_job_of_a_hanging_runner_goes_to_another(start, tmp_path, transport):
     job = submission(tmp_path)
@@ -67,6 +68,7 @@ def test_the_job_of_a_hanging_runner_goes_to_another(start, tmp_path, transport)
     ledger.equal()
 
 
+@pytest.mark.exhaustive
 def test_a_kept_result_on_the_channel_counts_after_a_restart(start, tmp_path):
     job = submission(tmp_path)
     dying = start("one", "send_report.Courier.deliver = lambda *_: os._exit(9)", "--transport", "channel")
@@ -78,6 +80,7 @@ def test_a_kept_result_on_the_channel_counts_after_a_restart(start, tmp_path):
     assert (stored(job).result.verdict, stored(job).fence) == ("Accepted", 1)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("transport", "damage"), [("rest", "missing"), ("channel", "altered"), ("rest", "cut")])
 def test_a_job_waits_for_its_package_without_spending_a_lease(start, tmp_path, transport, damage):
     job = submission(tmp_path)
@@ -105,6 +108,7 @@ def test_a_job_waits_for_its_package_without_spending_a_lease(start, tmp_path, t
     until(lambda: alerts() == [], 30)
 
 
+@pytest.mark.exhaustive
 def test_a_copied_state_folder_is_noticed_and_a_restart_is_not(start, fleet, tmp_path):
     def process():
         return fleet.row.members.values_list("process_id", flat=True).first()
