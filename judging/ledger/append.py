@@ -55,8 +55,8 @@ class Fallback:
 class Change:
     """One move, with the job's row before and after it.
 
-    `before` is None for a new job, and `after` for a removed one. Both are None if the move is about
-    a submission.
+    `before` is None for a new job, and `after` is None for a removed job. A move that concerns only
+    a submission has neither.
     """
 
     move: Move

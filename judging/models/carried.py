@@ -1,4 +1,7 @@
-"""Tell an attempt that was carried over to another version from a rejudge. Only the record that opened it says which it is."""
+"""Tell a rejudge from an attempt that was only carried over to another version.
+
+The job's row does not show the difference, but its first ledger record does.
+"""
 
 from uuid import UUID
 

@@ -14,10 +14,11 @@ class OutcomeKind(models.TextChoices):
 
 
 class Outcome(models.Model):
-    """A terminal message that was taken, one of each kind a delivery.
+    """A runner's last message about a run on the channel. A lease has at most one of each kind.
 
-    The output document lies in the file storage; `error` is the runner's own word. `processed_at` is None until a
-    completed run has become a result. Job and runner have no constraint: the queue removes the rows of both.
+    The run's output is in the file storage, and `error` is the runner's own message. `processed_at`
+    is None until a completed run has become a result. `job` and `runner` have no constraints,
+    because their rows can be deleted.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)

@@ -202,9 +202,11 @@ class Receipt:
 def submit(new: NewSubmission, *, actor: str, admit: Callable[[], object] | None = None) -> Receipt:
     """Store a submission and open its first job.
 
-    `admit` is called in the same transaction before anything is written, and can raise a refusal.
-    Raises KeyReused if the key was used for other content, SubmissionBusy for `only_if_idle`, and
-    SubmissionLimit or RateLimited for an author's limits. A refused submission stores nothing.
+    `admit` is called in the same transaction before anything is written, and can raise a refusal. A
+    refused submission stores nothing.
+
+    Raises KeyReused if the key was used for other content, and SubmissionBusy for `only_if_idle`.
+    An author's limits raise SubmissionLimit or RateLimited.
     """
 
     def admitted() -> NewSubmission:

@@ -148,7 +148,8 @@ def altered_in(cursor: CursorWrapper | Cursor) -> Iterator[tuple[str, str, str]]
     """Do the same as `altered`, on any connection."""
     cursor.execute(_IN_FORCE)
     found = {(kind, name): text for kind, name, text in cursor.fetchall()}
-    for text in [file.read_text() for folder in FOLDERS for file in files_in(folder)]:
+    files = [file for folder in FOLDERS for file in files_in(folder)]
+    for text in map(Path.read_text, files):
         for name in set(_NAME.findall(text)) - {CLOCK}:
             if (body := found.get(("function", name))) is None or body not in text:
                 yield "function", name, "missing" if body is None else "another text"

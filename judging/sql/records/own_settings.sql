@@ -1,4 +1,5 @@
--- A configuration without the members that limits and points are computed from: what is left is a judge's own, and can be secret.
+-- Return a judge's own settings, which can be secret. They are the members of a configuration that
+-- affect neither limits nor points.
 CREATE OR REPLACE FUNCTION judge_own_settings(p_config text) RETURNS jsonb LANGUAGE plpgsql IMMUTABLE SET search_path FROM CURRENT AS $$
 BEGIN
     RETURN coalesce(judge_json_member(p_config, VARIADIC '{}')::jsonb, CASE WHEN p_config <> '' THEN jsonb_build_object('', p_config) END, '{}')

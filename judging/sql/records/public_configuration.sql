@@ -1,4 +1,5 @@
--- A configuration as the ledger has it: a judge's own settings give way to the member `rest`, which is their salted digest.
+-- Return a configuration as the ledger stores it. A judge's own settings are replaced by their
+-- salted digest, in the member `rest`.
 CREATE OR REPLACE FUNCTION judge_public_configuration(p_config text, p_salt text) RETURNS text
 LANGUAGE plpgsql IMMUTABLE SET search_path FROM CURRENT AS $$
 DECLARE

@@ -1,6 +1,8 @@
--- Record a fleet, its tokens, and each member's coming and going: in a thread with the fleet's id.
+-- Record a fleet, its tokens, and each member that joins or leaves. The records go into a thread
+-- with the fleet's id.
 --
--- The members' records tell which fleet a result came from after its runner is forgotten. `covered.py` repeats the forms.
+-- They show which fleet a result came from, even after its runner is forgotten.
+-- judging/ledger/covered.py lists the same columns for the audit.
 CREATE OR REPLACE FUNCTION judge_record_fleet() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 DECLARE
     id uuid := coalesce(NEW.id, OLD.id);
@@ -31,7 +33,7 @@ DO $triggers$
 BEGIN
     IF to_regclass('runners_fleettoken') IS NOT NULL THEN
         DROP TRIGGER IF EXISTS fleets_are_recorded ON runners_runner;
-        -- It names its columns, so that a runner's reports and signs of life do not call it.
+        -- This trigger names its columns, so that a runner's reports and heartbeats do not fire it.
         CREATE CONSTRAINT TRIGGER fleets_are_recorded
             AFTER INSERT OR DELETE OR UPDATE OF name, fingerprint, tags, state, paused_at, max_members, fleet_id ON runners_runner
             DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION judge_record_fleet();

@@ -1,4 +1,5 @@
--- Record when a rejudging puts an attempt's result on hold, and when it lets the result count: in the thread of the lane.
+-- Record when a rejudging puts an attempt's result on hold, and when it lets the result count. The
+-- records go into the lane's own thread.
 CREATE OR REPLACE FUNCTION judge_record_hold() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 DECLARE
     lane uuid := (SELECT s.lane_id FROM judging_submission s WHERE s.id = coalesce(NEW.submission_id, OLD.submission_id));
