@@ -13,7 +13,7 @@ from tests.support.reading import words
 
 pytestmark = pytest.mark.django_db
 
-SEEN_BY_ALL = ["judging_job", "judging_submission", "judging_lane", "judging_delivery", "judging_ledgerrecord", "runners_runner"]
+SEEN_BY_ALL = ["judging_job", "judging_submission", "judging_lane", "judging_leasetoken", "judging_ledgerrecord", "runners_runner"]
 FOR_ADMINISTRATORS = ["auth_user", "auth_group", "otp_totp_totpdevice"]
 
 

@@ -61,7 +61,7 @@ def test_the_owners_system_runs_without_contests(tmp_path, transactional_db):
 
         assert project.run("config", "reap") == "Nothing to do\n"
         assert "expired secrets" in project.run("config", "prune")
-    pages = ("runners_runner", "runners_pool", "judging_job", "judging_delivery", "judging_lane", "judging_ledgerrecord")
+    pages = ("runners_runner", "runners_pool", "judging_job", "judging_leasetoken", "judging_lane", "judging_ledgerrecord")
     assert set(opened) >= {"health", "reaper", *(f"admin:{page}_{view}" for page in pages for view in ("changelist", "change"))}
 
 
