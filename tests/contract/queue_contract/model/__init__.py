@@ -1,6 +1,6 @@
 """The queue in memory, written from the documents alone: the second opinion that every other store is compared with.
 
-See docs/develop/queue.md, docs/reference/runner-protocol.md and docs/reference/channel.md.
+See docs/develop/queue.md, and queue.md, runner-protocol.md and channel.md in docs/reference/.
 
 This package shares no line with what it judges, keeps mutable things where the store keeps
 rows, and has one lock where the store has one a thread. A whole number is its clock.
