@@ -1,4 +1,8 @@
-"""Contests: who organises, what is on, who takes part."""
+"""Contests: who organises, what is on, who takes part.
+
+- Which problem is meant when a request names a letter, such as A: `letters.py`. Pages, forms and
+  drafts identify a problem by the id of its lane instead.
+"""
 
 from contests.access import Feedback
 from contests.models.accounts import AccountOwner, Registration, RegistrationMode, RegistrationPolicy

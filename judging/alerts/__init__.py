@@ -6,6 +6,9 @@ incidents  stores them, and `periods` keeps their history
 news       works out what a receiver has not been told
 watch      runs these steps, and sends `messages` to the `receivers`
 
+Each `Kind` of alert is declared beside the `@source` function that detects it. The kind names the
+page where the fault is fixed, who may read the alert, and how to tell that the fault is gone.
+
 Other apps use the names below. Only `judging` and the code that shows alerts may import modules.
 """
 

@@ -7,6 +7,9 @@ The past   history, job_times
 
 A `Survey` shares what these read within one request. Other apps use the names below. Only
 `judging` and the code that shows runners and pools may import modules.
+
+- How many workers a pool needs: `needs.py`. The pages, the alert, the warnings before a change and
+  the API all use it.
 """
 
 from judging.capacity.coverage import COMING_CONTESTS, EXPECTED_WORK, PATIENT_LANES, expected_work

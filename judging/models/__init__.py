@@ -1,4 +1,7 @@
-"""The tables of judging. Constraints hold the rules of docs/develop/queue.md in the database, too."""
+"""The tables of judging. Constraints hold the rules of docs/develop/queue.md in the database, too.
+
+- Which version of a problem is used for judging now: `present.py`.
+"""
 
 from judging.models.alerts import AlertFacts, AlertPeriod, Extent, Incident, Receiver
 from judging.models.answers import KeptAnswer

@@ -8,6 +8,11 @@ here, because a released migration reads it.
 To change a function, edit its file. That needs no migration: `manage.py migrate` installs all files
 again if any has changed, and drops functions without a file. Every audit compares the database with
 the files.
+
+- Which jobs the runners of a fallback may take: `fallbacks/fallback_jobs.sql`. Assize calls this
+  function when a runner claims a job, and also when it counts how many runners a fleet should
+  start.
+- Why no runner can claim a job: `matching/obstacles.sql`.
 """
 
 import hashlib

@@ -42,6 +42,10 @@ score that the package excludes is an infrastructure failure.
 
 Answers to a submit-answer problem come in the language `zip`, in an archive with files called like the tests: `secret/1.out`,
 or `1.out`. Nobody has to send the answers to the samples.
+
+- Which subtasks a package has: `subtasks.py`. Both the runner and the server use it.
+- How a runner reads the settings of a package of unit tests, such as which files pupils must
+  write: `unit_tests.py`.
 """
 
 TYPE = "icpc@1"
