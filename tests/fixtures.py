@@ -15,7 +15,7 @@ from tests.support.ledger import unconstrained
 from tests.support.operators import admin, held, houses, judged, staff
 from tests.support.other_user import anybody, readable
 from tests.support.people import rival, student
-from tests.support.queue import box_1, box_2, hall
+from tests.support.queue import box_1, box_2, one_problem
 from tests.support.real_judging import really_judged
 from tests.support.runs import lesson, tools
 from tests.support.site import cup

@@ -37,7 +37,7 @@ WHERE datname = current_database() AND application_name LIKE 'assize%'
 
 
 @dataclass(slots=True)
-class Hall:
+class WaitingRunners:
     """Runners that wait, and who was told what when; times are of one clock for all processes, in seconds."""
 
     wires: list[Wire] = field(default_factory=list)
@@ -113,7 +113,7 @@ def _measure(
 async def _session(
     server: Server, straight: Connection, crew: list[load.Machine], size: Size, enqueue: Callable[[], str]
 ) -> tuple[Heard, dict[str, float]]:
-    hall, before, began = Hall(), server.kilobytes, time.monotonic()
+    hall, before, began = WaitingRunners(), server.kilobytes, time.monotonic()
     tasks = await _park(hall, server, crew)
     facts: dict[str, float] = {}
     while straight.execute(UNSEEN).fetchone() is not None and time.monotonic() < began + len(crew) / _LOOKS_A_SECOND:
@@ -145,7 +145,7 @@ async def connections_of(straight: Connection) -> tuple[int, int]:
         await asyncio.sleep(0.05)
 
 
-async def _park(hall: Hall, server: Server, crew: list[load.Machine]) -> list[asyncio.Task[None]]:
+async def _park(hall: WaitingRunners, server: Server, crew: list[load.Machine]) -> list[asyncio.Task[None]]:
     """Let the runners come, some hundreds at a time."""
     tasks = []
     for place in range(0, len(crew), _TOGETHER):
@@ -166,7 +166,7 @@ def _trickle(sent: dict[str, float], enqueue: Callable[[], str], count: int) -> 
     connections.close_all()
 
 
-def _heard(hall: Hall, sent: dict[str, float]) -> Heard:
+def _heard(hall: WaitingRunners, sent: dict[str, float]) -> Heard:
     delays = [max(0.0, told[0] - sent[job]) for job, told in hall.told.items() if job in sent]
     return Heard(delays, lost=sum(job not in hall.told for job in sent), doubled=sum(len(told) > 1 for told in hall.told.values()))
 

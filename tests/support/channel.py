@@ -118,7 +118,7 @@ class Wire:
 
 
 @dataclass
-class Hall:
+class ChannelSite:
     """A served site, one problem, and runners with keys."""
 
     served: Served
@@ -185,19 +185,19 @@ def outcome_of(job: UUID, runner: UUID, output: bytes) -> UUID:
     return outcome
 
 
-def opening(hall: Hall, runner: UUID) -> bytes:
+def opening(channel_site: ChannelSite, runner: UUID) -> bytes:
     """The request a connection begins with."""
     return (
         f"GET /v0/runners/{runner}/channel HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
         f"Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Version: 13\r\n"
-        f"Authorization: Bearer {hall.keys[runner]}\r\n\r\n"
+        f"Authorization: Bearer {channel_site.keys[runner]}\r\n\r\n"
     ).encode()
 
 
-def handshake(hall: Hall, runner: UUID) -> socket.socket:
+def handshake(channel_site: ChannelSite, runner: UUID) -> socket.socket:
     """A connection without a client's manners, nor its thread that reads."""
-    line = socket.create_connection(("127.0.0.1", hall.served.port))
-    line.sendall(opening(hall, runner))
+    line = socket.create_connection(("127.0.0.1", channel_site.served.port))
+    line.sendall(opening(channel_site, runner))
     assert line.recv(1024).startswith(b"HTTP/1.1 101")
     return line
 

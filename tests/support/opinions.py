@@ -60,7 +60,7 @@ class Judge:
         return asked is not None
 
 
-class Hall:
+class OpinionSite:
     def __init__(self, lesson):
         self.lesson = lesson
 

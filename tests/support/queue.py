@@ -19,7 +19,7 @@ BROKEN = Report(infrastructure_failure=True, failure_reason="the checker crashed
 
 
 @dataclass
-class Hall:
+class OneProblem:
     """Make the rows for a test of the queue."""
 
     version: UUID
@@ -84,18 +84,18 @@ def stored(job: UUID) -> Job:
 
 
 @pytest.fixture
-def hall(transactional_db) -> Hall:
+def one_problem(transactional_db) -> OneProblem:
     problem = ProblemFactory(slug="a", title="A + B")
     version = ProblemVersionFactory(problem=problem)
     lane = LaneFactory(problem=problem)
-    return Hall(version.id, lane.id)
+    return OneProblem(version.id, lane.id)
 
 
 @pytest.fixture
-def box_1(hall) -> UUID:
-    return hall.runner("box 1")
+def box_1(one_problem) -> UUID:
+    return one_problem.runner("box 1")
 
 
 @pytest.fixture
-def box_2(hall) -> UUID:
-    return hall.runner("box 2")
+def box_2(one_problem) -> UUID:
+    return one_problem.runner("box 2")

@@ -18,7 +18,7 @@ from judging.queue.report import check_lease
 from judging.rules.states import Priority
 from runners import registration
 from tests.factories import LaneFactory, ProblemFactory, ProblemVersionFactory, stored_file
-from tests.support.queue import ACCEPTED, BROKEN, OPERATOR, Hall, claimed, release, renew, report
+from tests.support.queue import ACCEPTED, BROKEN, OPERATOR, OneProblem, claimed, release, renew, report
 from tests.support.versions import generating, next_version
 
 WHY = "the kill tests"
@@ -26,7 +26,7 @@ OUTPUT = b'{"results": [{"exit_code": 0, "stdout": "{\\"verdict\\": \\"Accepted\
 Call = Callable[[], Any]
 
 
-class Scene(Hall):
+class Scene(OneProblem):
     """The hall of tests/judging/queue, built anew, with one runner and the clock."""
 
     def __init__(self, clock: Any, *, cap: int = 5) -> None:

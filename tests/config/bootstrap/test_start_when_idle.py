@@ -49,19 +49,19 @@ def test_reap_is_needed_when_the_database_is_away(served):
         assert not is_needless("reap")
 
 
-def test_an_audit_is_needless_only_from_one_audit_until_the_next_record(hall):
-    hall.submit()
+def test_an_audit_is_needless_only_from_one_audit_until_the_next_record(one_problem):
+    one_problem.submit()
     assert not is_needless("audit --since-mark")
 
     audit()
     assert is_needless("audit --since-mark")
     assert not is_needless("audit")
 
-    hall.submit()
+    one_problem.submit()
     assert not is_needless("audit --since-mark")
 
 
-def test_an_audit_is_needed_when_a_trigger_of_the_ledger_is_off(hall):
+def test_an_audit_is_needed_when_a_trigger_of_the_ledger_is_off(one_problem):
     audit()
 
     with transaction.atomic(), connection.cursor() as cursor:

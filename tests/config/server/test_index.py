@@ -133,7 +133,7 @@ def suits(wanted, offered):
     return offered.problem_type in wanted.problem_types and bool(offered.pools & wanted.pools)
 
 
-class Hall:
+class Polls:
     """Jobs are committed, announced a moment later and merged; polls begin, read and end in any order between."""
 
     def __init__(self):
@@ -216,7 +216,7 @@ class Hall:
 @settings(max_examples=800)
 @given(st.randoms(use_true_random=True))
 def test_whatever_the_interleaving_no_waiter_stays_parked_beside_its_work(random):
-    hall = Hall()
+    hall = Polls()
     for _ in range(50):
         random.choice(list(hall.steps(random)))()
 

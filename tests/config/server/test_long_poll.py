@@ -88,7 +88,7 @@ class Caller:
 SCOPE = {"type": "http", "method": "POST", "path": "/claim", "http_version": "1.1", "query_string": b"", "headers": []}
 
 
-class Hall:
+class PollParts:
     """A long poll with its parts in reach."""
 
     def __init__(self):
@@ -115,7 +115,7 @@ def in_a_hall(scenario):
 
     def test():
         async def run():
-            hall = Hall()
+            hall = PollParts()
             try:
                 await asyncio.wait_for(scenario(hall), 60)
             finally:

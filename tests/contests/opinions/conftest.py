@@ -2,17 +2,17 @@ import pytest
 
 from runners.models import Runner
 from tests import factories
-from tests.support.opinions import Hall
+from tests.support.opinions import OpinionSite
 
 
 @pytest.fixture
-def hall(lesson):
+def opinion_site(lesson):
     Runner.objects.all().delete()
-    return Hall(lesson)
+    return OpinionSite(lesson)
 
 
 @pytest.fixture
-def jury(hall):
+def jury(opinion_site):
     return factories.logged_in(factories.UserFactory(is_staff=True, is_superuser=True))
 
 

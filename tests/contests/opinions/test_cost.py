@@ -50,22 +50,22 @@ def cost_of_an_ask(runner, *, finds_work=True):
 
 @pytest.mark.exhaustive
 @pytest.mark.timeout(600)
-def test_a_hundred_times_the_verdicts_cost_at_most_three_times_as_much(hall):
-    busy, idle = hall.runner("busy"), hall.runner("idle")
-    add_verdicts(hall.lesson, busy, old=1000, unchecked=200)
+def test_a_hundred_times_the_verdicts_cost_at_most_three_times_as_much(opinion_site):
+    busy, idle = opinion_site.runner("busy"), opinion_site.runner("idle")
+    add_verdicts(opinion_site.lesson, busy, old=1000, unchecked=200)
     small = cost_of_an_ask(idle)
 
-    add_verdicts(hall.lesson, busy, old=99_000, unchecked=19_800)
+    add_verdicts(opinion_site.lesson, busy, old=99_000, unchecked=19_800)
 
     assert cost_of_an_ask(idle) <= 3 * small
 
 
 @pytest.mark.exhaustive
-def test_a_runner_that_found_nothing_does_not_walk_those_jobs_again(hall):
-    busy = hall.runner("busy")
-    add_verdicts(hall.lesson, busy, old=1000, unchecked=200)
+def test_a_runner_that_found_nothing_does_not_walk_those_jobs_again(opinion_site):
+    busy = opinion_site.runner("busy")
+    add_verdicts(opinion_site.lesson, busy, old=1000, unchecked=200)
     first = cost_of_an_ask(busy, finds_work=False)
 
     assert cost_of_an_ask(busy, finds_work=False) < first / 10
-    hall.judged(hall.runner("other"))
+    opinion_site.judged(opinion_site.runner("other"))
     assert busy.ask()

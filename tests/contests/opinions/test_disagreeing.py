@@ -65,18 +65,18 @@ def press_the_button(jury, sent):
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("declared", [{}, {"product": "other"}])
-def test_a_third_runner_tells_who_is_wrong_and_one_button_has_its_work_judged_again(hall, jury, declared):
-    liar = hall.runner("liar", accept_all, **declared)
-    sound = [hall.runner("hall-1"), hall.runner("hall-2")]
-    right, wrong, of_another = hall.judged(liar), hall.judged(liar, "wrong"), hall.judged(sound[0])
-    hall.idle(*sound, liar)
+def test_a_third_runner_tells_who_is_wrong_and_one_button_has_its_work_judged_again(opinion_site, jury, declared):
+    liar = opinion_site.runner("liar", accept_all, **declared)
+    sound = [opinion_site.runner("hall-1"), opinion_site.runner("hall-2")]
+    right, wrong, of_another = opinion_site.judged(liar), opinion_site.judged(liar, "wrong"), opinion_site.judged(sound[0])
+    opinion_site.idle(*sound, liar)
 
     named = [(True, f"liar gives wrong verdicts. Repeated runs of s{wrong.number} show that. Its other work may not be checked yet.")]
     assert alerts() == named
     assert "liar gave a wrong verdict. It counts until you rejudge it." in words(page_of(jury, wrong))
     assert "liar gives wrong verdicts." in words(jury.get(reverse("jury_overview", args=["school"])))
     assert "liar gives wrong verdicts." in words(jury.get(reverse("admin:runners_runner_change", args=[liar.id])))
-    dialog = words(jury.get(reverse("admin:contests_activity_publish", args=[hall.lesson.contest.id])))
+    dialog = words(jury.get(reverse("admin:contests_activity_publish", args=[opinion_site.lesson.contest.id])))
     assert f"2 of 3 verdicts. Runners disagree about s{wrong.number}." in dialog
 
     batch = press_the_button(jury, wrong)
@@ -92,25 +92,25 @@ def test_a_third_runner_tells_who_is_wrong_and_one_button_has_its_work_judged_ag
 
 
 @pytest.mark.exhaustive
-def test_a_runner_outside_the_pool_repeats_its_own_verdict_and_checks_no_other(hall):
+def test_a_runner_outside_the_pool_repeats_its_own_verdict_and_checks_no_other(opinion_site):
     """It may have judged as a fallback."""
-    liar, sound = hall.runner("liar", accept_all), [hall.runner("hall-1"), hall.runner("hall-2")]
-    hall.judged(liar, "wrong")
+    liar, sound = opinion_site.runner("liar", accept_all), [opinion_site.runner("hall-1"), opinion_site.runner("hall-2")]
+    opinion_site.judged(liar, "wrong")
     queue.retag(liar.id, tags=["spare"])
-    hall.judged(sound[0])
+    opinion_site.judged(sound[0])
     assert liar.ask() is None
 
-    hall.idle(*sound, liar)
+    opinion_site.idle(*sound, liar)
 
     assert [words.split(".")[0] for _, words in alerts()] == ["liar gives wrong verdicts"]
 
 
 @pytest.mark.exhaustive
-def test_a_runner_whose_opinions_are_wrong_is_named_until_it_is_paused(hall, jury):
-    sound = [hall.runner("hall-1"), hall.runner("hall-2")]
-    liar = hall.runner("liar", lambda _: "Wrong answer")
-    sent = hall.judged(sound[0])
-    hall.idle(liar, *sound)
+def test_a_runner_whose_opinions_are_wrong_is_named_until_it_is_paused(opinion_site, jury):
+    sound = [opinion_site.runner("hall-1"), opinion_site.runner("hall-2")]
+    liar = opinion_site.runner("liar", lambda _: "Wrong answer")
+    sent = opinion_site.judged(sound[0])
+    opinion_site.idle(liar, *sound)
 
     assert [words.split(".")[0] for _, words in alerts()] == ["liar gives wrong verdicts"]
     assert "The verdict stands, confirmed by hall-2." in words(page_of(jury, sent))
@@ -121,32 +121,32 @@ def test_a_runner_whose_opinions_are_wrong_is_named_until_it_is_paused(hall, jur
 
 
 @pytest.mark.exhaustive
-def test_two_runners_alone_are_both_named_until_a_third_decides(hall, jury, clock):
-    liar, sound = hall.runner("liar", accept_all), hall.runner("hall-1")
-    sent = hall.judged(liar, "wrong")
-    hall.judged(sound, "wrong")
-    hall.idle(sound, liar)
+def test_two_runners_alone_are_both_named_until_a_third_decides(opinion_site, jury, clock):
+    liar, sound = opinion_site.runner("liar", accept_all), opinion_site.runner("hall-1")
+    sent = opinion_site.judged(liar, "wrong")
+    opinion_site.judged(sound, "wrong")
+    opinion_site.idle(sound, liar)
     assert alerts() == []
 
     clock.forward(seconds=31)
     assert [words.split(".")[0] for _, words in alerts()] == ["hall-1 and liar disagree about 2 verdicts"]
     assert len(texts(page_of(jury, sent), "#opinions a")) == 2
 
-    hall.idle(hall.runner("hall-2"))
+    opinion_site.idle(opinion_site.runner("hall-2"))
     assert [words.split(".")[0] for _, words in alerts()] == ["liar gives wrong verdicts"]
 
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("tried_by", ["liar", "hall-1", "another maker's liar"])
-def test_the_jurys_solutions_tell_which_of_two_runners_is_wrong(hall, tried_by):
+def test_the_jurys_solutions_tell_which_of_two_runners_is_wrong(opinion_site, tried_by):
     solutions = {"submissions/accepted/a.py": "# right", "submissions/wrong_answer/b.py": "# wrong"}
-    problem = hall.lesson.add(SUM | solutions)
+    problem = opinion_site.lesson.add(SUM | solutions)
     declared = {"product": "other"} if "maker" in tried_by else {}
-    liar, sound = hall.runner("liar", accept_all, **declared), hall.runner("hall-1")
+    liar, sound = opinion_site.runner("liar", accept_all, **declared), opinion_site.runner("hall-1")
     try_solutions(problem, by=sound if tried_by == "hall-1" else liar)
 
-    hall.judged(liar, "wrong", problem=problem)
-    hall.idle(sound, liar)
+    opinion_site.judged(liar, "wrong", problem=problem)
+    opinion_site.idle(sound, liar)
 
     assert [words.split(".")[0] for _, words in alerts()] == ["liar gives wrong verdicts"]
 
@@ -156,11 +156,11 @@ def paused_by_the_reaper():
     return list(Runner.objects.filter(paused_by="system").values_list("name", "paused_reason"))
 
 
-def test_two_teams_cannot_have_a_runner_paused_and_three_can(hall):
-    liar, _ = hall.runner("liar", accept_all), hall.runner("hall-1").ask()
-    lesson, paused = hall.lesson, []
+def test_two_teams_cannot_have_a_runner_paused_and_three_can(opinion_site):
+    liar, _ = opinion_site.runner("liar", accept_all), opinion_site.runner("hall-1").ask()
+    lesson, paused = opinion_site.lesson, []
     for team in (lesson.ada, lesson.ada, lesson.bob, factories.ParticipantFactory(activity=lesson.contest)):
-        result = hall.judged(liar, "wrong", team=team).jobs.get().result
+        result = opinion_site.judged(liar, "wrong", team=team).jobs.get().result
         now = result.created_at
         VerdictCheck.objects.create(result=result, finding="decided", suspects=[liar.id], asked_at=now, found_at=now)
         paused.append(pause_wrong_runners())
@@ -169,12 +169,12 @@ def test_two_teams_cannot_have_a_runner_paused_and_three_can(hall):
 
 
 @pytest.mark.exhaustive
-def test_the_reaper_pauses_a_runner_that_misjudged_three_teams_and_rejudges_on_hold(hall):
-    liar = hall.runner("liar", accept_all)
-    sound = [hall.runner("hall-1"), hall.runner("hall-2")]
-    teams = [hall.lesson.ada, hall.lesson.bob, factories.ParticipantFactory(activity=hall.lesson.contest)]
-    *sent, last = [hall.judged(liar, "wrong", team=team) for team in teams]
-    hall.idle(*sound, liar)
+def test_the_reaper_pauses_a_runner_that_misjudged_three_teams_and_rejudges_on_hold(opinion_site):
+    liar = opinion_site.runner("liar", accept_all)
+    sound = [opinion_site.runner("hall-1"), opinion_site.runner("hall-2")]
+    teams = [opinion_site.lesson.ada, opinion_site.lesson.bob, factories.ParticipantFactory(activity=opinion_site.lesson.contest)]
+    *sent, last = [opinion_site.judged(liar, "wrong", team=team) for team in teams]
+    opinion_site.idle(*sound, liar)
 
     assert paused_by_the_reaper() == [("liar", "Second opinions show that it misjudged programs of 3 teams.")]
     queue.sweep()
@@ -193,12 +193,12 @@ def test_the_reaper_pauses_a_runner_that_misjudged_three_teams_and_rejudges_on_h
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("is_needed", [False, True])
-def test_the_reaper_pauses_a_runner_that_misjudged_the_jury_if_others_can_do_its_work(hall, is_needed):
-    problem = hall.lesson.add(SUM | {"submissions/accepted/a.py": "# right", "submissions/wrong_answer/b.py": "# wrong"})
-    liar, sound = hall.runner("liar", accept_all), hall.runner("hall-1")
+def test_the_reaper_pauses_a_runner_that_misjudged_the_jury_if_others_can_do_its_work(opinion_site, is_needed):
+    problem = opinion_site.lesson.add(SUM | {"submissions/accepted/a.py": "# right", "submissions/wrong_answer/b.py": "# wrong"})
+    liar, sound = opinion_site.runner("liar", accept_all), opinion_site.runner("hall-1")
     try_solutions(problem, by=sound)
-    hall.judged(liar, "wrong", problem=problem)
-    hall.idle(sound, liar)
+    opinion_site.judged(liar, "wrong", problem=problem)
+    opinion_site.idle(sound, liar)
     if is_needed:
         queue.retag(sound.id, tags=["elsewhere"])
 
@@ -209,70 +209,70 @@ def test_the_reaper_pauses_a_runner_that_misjudged_the_jury_if_others_can_do_its
 
 
 @pytest.mark.exhaustive
-def test_a_jurys_solution_that_is_too_slow_once_blames_nobody(hall, clock):
-    problem = hall.lesson.add(SUM | {"submissions/accepted/a.py": "# slow"})
-    liar = hall.runner("liar", accept_all)
-    sound = hall.runner("hall-1", lambda source: "Time limit exceeded" if "slow" in source else "Wrong answer")
+def test_a_jurys_solution_that_is_too_slow_once_blames_nobody(opinion_site, clock):
+    problem = opinion_site.lesson.add(SUM | {"submissions/accepted/a.py": "# slow"})
+    liar = opinion_site.runner("liar", accept_all)
+    sound = opinion_site.runner("hall-1", lambda source: "Time limit exceeded" if "slow" in source else "Wrong answer")
     try_solutions(problem, by=liar)
-    hall.judged(liar, "wrong", problem=problem)
-    hall.idle(sound, liar)
+    opinion_site.judged(liar, "wrong", problem=problem)
+    opinion_site.idle(sound, liar)
 
     clock.forward(seconds=31)
     assert [words.split(".")[0] for _, words in alerts()] == ["hall-1 and liar disagree about 1 verdict"]
 
 
 @pytest.mark.exhaustive
-def test_the_alert_outlasts_a_repair_while_the_verdict_counts_and_erasing_while_the_runner_judges(hall):
-    liar = hall.runner("liar", accept_all)
-    hall.judged(liar, "wrong")
-    hall.idle(hall.runner("hall-1"), hall.runner("hall-2"))
+def test_the_alert_outlasts_a_repair_while_the_verdict_counts_and_erasing_while_the_runner_judges(opinion_site):
+    liar = opinion_site.runner("liar", accept_all)
+    opinion_site.judged(liar, "wrong")
+    opinion_site.idle(opinion_site.runner("hall-1"), opinion_site.runner("hall-2"))
     liar.verdict_for = lambda _: "Wrong answer"
-    hall.idle(liar)
+    opinion_site.idle(liar)
     assert len(alerts()) == 1
 
-    erase_participant(hall.lesson.ada.id, by="user:1", reason="a rehearsal")
+    erase_participant(opinion_site.lesson.ada.id, by="user:1", reason="a rehearsal")
     [alert] = [alert for alert in current_alerts() if alert.kind.name == "verdicts"]
     assert address_of(alert) == reverse("admin:runners_runner_change", args=[liar.id])
     queue.pause_runner(liar.id, reason="")
     assert alerts() == []
 
 
-def test_a_program_that_varies_is_unsteady_and_nobody_is_blamed(hall, jury):
+def test_a_program_that_varies_is_unsteady_and_nobody_is_blamed(opinion_site, jury):
     coin = cycle(["Accepted", "Wrong answer", "Wrong answer"])
-    runners = [hall.runner(name, lambda _: next(coin)) for name in ("hall-1", "hall-2")]
-    sent = hall.judged(runners[0])
-    hall.idle(*runners)
+    runners = [opinion_site.runner(name, lambda _: next(coin)) for name in ("hall-1", "hall-2")]
+    sent = opinion_site.judged(runners[0])
+    opinion_site.idle(*runners)
 
     assert alerts() == []
     assert "This verdict is unsteady. It varies from run to run." in words(page_of(jury, sent))
-    assert "unsteady" not in words(hall.lesson.browser.get(f"/contests/school/submissions/{sent.id}"))
+    assert "unsteady" not in words(opinion_site.lesson.browser.get(f"/contests/school/submissions/{sent.id}"))
 
 
-def test_a_first_run_near_the_limit_is_unsteady_although_its_runner_cannot_repeat_it(hall, jury):
-    sent = hall.judged(hall.runner("other", product="other"), props={"timeMs": 950})
-    hall.idle(hall.runner("hall-1", lambda _: "Time limit exceeded"))
+def test_a_first_run_near_the_limit_is_unsteady_although_its_runner_cannot_repeat_it(opinion_site, jury):
+    sent = opinion_site.judged(opinion_site.runner("other", product="other"), props={"timeMs": 950})
+    opinion_site.idle(opinion_site.runner("hall-1", lambda _: "Time limit exceeded"))
 
     assert (alerts(), Opinion.objects.count()) == ([], 2)
     assert "This verdict is unsteady. The program ends near a limit." in words(page_of(jury, sent))
 
 
 @pytest.mark.exhaustive
-def test_only_two_other_runners_repeat_a_disagreement(hall):
-    hall.judged(hall.runner("liar", accept_all, product="other"), "wrong")
-    hall.idle(*(hall.runner(f"hall-{number}") for number in range(5)))
+def test_only_two_other_runners_repeat_a_disagreement(opinion_site):
+    opinion_site.judged(opinion_site.runner("liar", accept_all, product="other"), "wrong")
+    opinion_site.idle(*(opinion_site.runner(f"hall-{number}") for number in range(5)))
     assert Opinion.objects.values("runner_id").distinct().count() == 2
 
 
 @pytest.mark.exhaustive
-def test_the_work_of_a_member_that_has_left_is_found_and_judged_again(hall, jury):
+def test_the_work_of_a_member_that_has_left_is_found_and_judged_again(opinion_site, jury):
     fleet = Fleet.add()
-    sound = [hall.runner("hall-1"), hall.runner("hall-2")]
+    sound = [opinion_site.runner("hall-1"), opinion_site.runner("hall-2")]
     member = type(sound[0])(fleet.join(name="pod-7"), accept_all)
-    sent = [hall.judged(member, source) for source in ("right", "wrong")]
-    hall.judged(sound[0])
+    sent = [opinion_site.judged(member, source) for source in ("right", "wrong")]
+    opinion_site.judged(sound[0])
     assert member.api.post("runner/leave").status_code == 204
     assert not Runner.objects.filter(id=member.id).exists()
-    hall.idle(*sound)
+    opinion_site.idle(*sound)
 
     assert [words.split(".")[0] for _, words in alerts()] == ["pod-7 (was in cloud) gives wrong verdicts"]
     of_fleet = jury.get(reverse("admin:judging_submission_changelist"), {"jobs__runner__id__exact": fleet.id})
@@ -286,25 +286,25 @@ def test_the_work_of_a_member_that_has_left_is_found_and_judged_again(hall, jury
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("verdicts", [["Runtime error", "Accepted"], ["Time limit exceeded"]])
-def test_a_runner_that_stands_alone_for_three_teams_is_named(hall, jury, verdicts):
-    odd, sound = hall.runner("odd"), hall.runner("hall-1")
+def test_a_runner_that_stands_alone_for_three_teams_is_named(opinion_site, jury, verdicts):
+    odd, sound = opinion_site.runner("odd"), opinion_site.runner("hall-1")
 
     def stand_alone(team):
         turns = cycle(verdicts)
         odd.verdict_for = lambda _: next(turns)
-        sent = hall.judged(odd, team=team)
+        sent = opinion_site.judged(odd, team=team)
         assert sound.give_opinion(nearLimit=True)
-        hall.idle(odd, sound)
+        opinion_site.idle(odd, sound)
         return sent
 
-    teams = factories.ParticipantFactory.create_batch(3, activity=hall.lesson.contest)
+    teams = factories.ParticipantFactory.create_batch(3, activity=opinion_site.lesson.contest)
     for team in (teams[0], *teams):
         assert alerts() == []
         sent = stand_alone(team)
 
     assert [words.split(".")[0] for _, words in alerts()] == ["odd is wrong now and then, or slow"]
     assert "Only odd judges this program differently." in words(page_of(jury, sent))
-    hall.judged(sound)
+    opinion_site.judged(sound)
     assert odd.ask() is None
 
     before = alerts()
@@ -312,32 +312,32 @@ def test_a_runner_that_stands_alone_for_three_teams_is_named(hall, jury, verdict
     queue.resume_runner(odd.id)
     assert odd.ask()
     stand_alone(teams[0])
-    hall.judged(sound)
+    opinion_site.judged(sound)
     assert odd.ask()
     assert alerts() == before
 
 
 @pytest.mark.exhaustive
-def test_a_busy_runner_that_stands_alone_on_one_run_clears_itself_later(hall, jury):
-    busy = hall.runner("busy", lambda _: "Time limit exceeded")
-    sound = [hall.runner("hall-1"), hall.runner("hall-2")]
-    sent = hall.judged(busy)
+def test_a_busy_runner_that_stands_alone_on_one_run_clears_itself_later(opinion_site, jury):
+    busy = opinion_site.runner("busy", lambda _: "Time limit exceeded")
+    sound = [opinion_site.runner("hall-1"), opinion_site.runner("hall-2")]
+    sent = opinion_site.judged(busy)
     assert sound[0].give_opinion(nearLimit=True)
-    hall.idle(*sound)
+    opinion_site.idle(*sound)
     assert "Only busy" in words(page_of(jury, sent))
 
     busy.verdict_for = accept_all
-    hall.idle(busy)
+    opinion_site.idle(busy)
     assert "Only busy" not in words(page_of(jury, sent))
 
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(("repeat", "finding"), [("Accepted", "unsteady"), ("Wrong answer", "asked")])
-def test_a_dispute_ends_with_the_opinions_of_its_only_dissenter(hall, repeat, finding):
-    liar, sound = hall.runner("liar", accept_all), hall.runner("hall-1")
-    hall.judged(sound, "wrong")
+def test_a_dispute_ends_with_the_opinions_of_its_only_dissenter(opinion_site, repeat, finding):
+    liar, sound = opinion_site.runner("liar", accept_all), opinion_site.runner("hall-1")
+    opinion_site.judged(sound, "wrong")
     sound.verdict_for = lambda _: repeat
-    hall.idle(liar, sound)
+    opinion_site.idle(liar, sound)
 
     take_back_opinions(liar.id)
 
@@ -348,38 +348,38 @@ def test_a_dispute_ends_with_the_opinions_of_its_only_dissenter(hall, repeat, fi
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("found_by", ["opinions", "the jury"])
-def test_a_runner_at_fault_confirms_nothing(hall, jury, clock, found_by):
-    liar, first, second = hall.runner("liar", accept_all), hall.runner("hall-1"), hall.runner("hall-2")
-    earlier = hall.judged(first)
-    hall.idle(liar)
+def test_a_runner_at_fault_confirms_nothing(opinion_site, jury, clock, found_by):
+    liar, first, second = opinion_site.runner("liar", accept_all), opinion_site.runner("hall-1"), opinion_site.runner("hall-2")
+    earlier = opinion_site.judged(first)
+    opinion_site.idle(liar)
     if found_by == "opinions":
-        hall.judged(liar, "wrong")
-        hall.idle(first, second, liar)
+        opinion_site.judged(liar, "wrong")
+        opinion_site.idle(first, second, liar)
     else:
         button = reverse("admin:runners_runner_rejudge_work", args=[liar.id])
         jury.post(button, filled(jury.get(button)))
-    later = hall.judged(first)
+    later = opinion_site.judged(first)
     clock.forward(minutes=3)
 
     assert liar.ask() is None
     assert texts(page_of(jury, earlier), "#opinions") == []
-    hall.idle(second)
+    opinion_site.idle(second)
     for sent in (earlier, later):
         assert texts(page_of(jury, sent), "#opinions") == ["This verdict was confirmed by hall-2."]
 
 
 @pytest.mark.exhaustive
-def test_an_old_tie_is_decided_a_colleague_is_told_and_not_counting_ends_the_alert(hall, jury, clock):
-    liar = hall.runner("liar", accept_all)
-    sent = hall.judged(liar, "wrong")
-    hall.idle(hall.runner("hall-1"), liar)
+def test_an_old_tie_is_decided_a_colleague_is_told_and_not_counting_ends_the_alert(opinion_site, jury, clock):
+    liar = opinion_site.runner("liar", accept_all)
+    sent = opinion_site.judged(liar, "wrong")
+    opinion_site.idle(opinion_site.runner("hall-1"), liar)
     clock.forward(days=3)
-    hall.idle(hall.runner("hall-2"))
+    opinion_site.idle(opinion_site.runner("hall-2"))
     queue.pause_runner(liar.id, reason="")
     assert [words.split(".")[0] for _, words in alerts()] == ["liar gives wrong verdicts"]
 
-    ContestOptions.objects.update_or_create(activity=hall.lesson.contest, defaults={"kind": ContestKind.CLASS})
-    seen = words(page_of(accepting(invite(jury, hall.lesson.contest)), sent))
+    ContestOptions.objects.update_or_create(activity=opinion_site.lesson.contest, defaults={"kind": ContestKind.CLASS})
+    seen = words(page_of(accepting(invite(jury, opinion_site.lesson.contest)), sent))
     assert "Other runners give this program another verdict." in seen
     assert "liar" not in seen
 
@@ -389,27 +389,27 @@ def test_an_old_tie_is_decided_a_colleague_is_told_and_not_counting_ends_the_ale
 
 
 @pytest.mark.exhaustive
-def test_a_blamed_runner_is_not_lent_and_a_disqualification_ends_its_dispute(hall):
-    liar, sound = hall.runner("liar", accept_all), [hall.runner("hall-1"), hall.runner("hall-2")]
-    hall.judged(liar, "wrong")
-    hall.idle(*sound, liar)
+def test_a_blamed_runner_is_not_lent_and_a_disqualification_ends_its_dispute(opinion_site):
+    liar, sound = opinion_site.runner("liar", accept_all), [opinion_site.runner("hall-1"), opinion_site.runner("hall-2")]
+    opinion_site.judged(liar, "wrong")
+    opinion_site.idle(*sound, liar)
     factories.PoolFactory(name="default")
     Runner.objects.update(tags=["repairs"])
     assert [alert.button for alert in current_alerts() if alert.button] == ["Add 2 runners to default"]
 
     queue.pause_runner(liar.id, reason="")
     assert alerts()
-    disqualify(hall.lesson.ada.id, by="user:1", reason="copied")
+    disqualify(opinion_site.lesson.ada.id, by="user:1", reason="copied")
     assert not alerts()
 
 
 @pytest.mark.exhaustive
-def test_a_tie_from_before_a_new_limit_advises_a_rejudge(hall, jury, clock):
-    liar, sound = hall.runner("liar", accept_all), hall.runner("hall-1")
-    sent = hall.judged(liar, "wrong")
-    hall.idle(sound, liar)
+def test_a_tie_from_before_a_new_limit_advises_a_rejudge(opinion_site, jury, clock):
+    liar, sound = opinion_site.runner("liar", accept_all), opinion_site.runner("hall-1")
+    sent = opinion_site.judged(liar, "wrong")
+    opinion_site.idle(sound, liar)
     clock.forward(seconds=31)
-    configure(hall.lesson.problem, config='{"limits":{"timeMs":7000}}')
+    configure(opinion_site.lesson.problem, config='{"limits":{"timeMs":7000}}')
 
     assert alerts()[0][1].endswith("A rejudge ends the dispute.")
     assert "third runner" not in words(page_of(jury, sent))

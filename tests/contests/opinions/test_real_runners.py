@@ -18,7 +18,7 @@ pytestmark = pytest.mark.box
 
 
 @pytest.fixture
-def machine(hall, without_sandbox):
+def machine(opinion_site, without_sandbox):
     with ExitStack() as stack:
         site = stack.enter_context(serving())
 
@@ -30,11 +30,11 @@ def machine(hall, without_sandbox):
         yield make
 
 
-def send(hall, source, problem=None):
-    problem = problem or hall.lesson.problem
+def send(opinion_site, source, problem=None):
+    problem = problem or opinion_site.lesson.problem
     work = factories.Work(problem.problem, problem.problem.versions.get(), problem.lane)
     file = factories.stored_file(source.encode())
-    return factories.submission(work, source=file, author=hall.lesson.ada.id, props='{"language":"python3"}')
+    return factories.submission(work, source=file, author=opinion_site.lesson.ada.id, props='{"language":"python3"}')
 
 
 def headlines():
@@ -43,10 +43,10 @@ def headlines():
 
 @pytest.mark.exhaustive
 @pytest.mark.timeout(800)
-def test_two_sound_runners_find_the_one_wrong_verdict_of_a_third(hall, machine):
-    liar = hall.runner("liar", lambda _: "Accepted", product="other")
-    wrong = hall.judged(liar, "print(0)")
-    hall.judged(liar, ADD)
+def test_two_sound_runners_find_the_one_wrong_verdict_of_a_third(opinion_site, machine):
+    liar = opinion_site.runner("liar", lambda _: "Accepted", product="other")
+    wrong = opinion_site.judged(liar, "print(0)")
+    opinion_site.judged(liar, ADD)
     machine("hall-1").start()
     machine("hall-2").start()
 
@@ -59,13 +59,15 @@ def test_two_sound_runners_find_the_one_wrong_verdict_of_a_third(hall, machine):
 
 @pytest.mark.exhaustive
 @pytest.mark.timeout(400)
-def test_a_long_opinion_stops_for_a_job_and_does_not_keep_a_runner_from_exiting(hall, machine):
-    patient = hall.lesson.add(SUM | {"problem.yaml": SUM["problem.yaml"].replace("time_limit: 1", "time_limit: 300")})
-    hall.judged(hall.runner("other", lambda _: "Accepted", product="other"), "import time; time.sleep(800)", problem=patient)
+def test_a_long_opinion_stops_for_a_job_and_does_not_keep_a_runner_from_exiting(opinion_site, machine):
+    patient = opinion_site.lesson.add(SUM | {"problem.yaml": SUM["problem.yaml"].replace("time_limit: 1", "time_limit: 300")})
+    opinion_site.judged(
+        opinion_site.runner("other", lambda _: "Accepted", product="other"), "import time; time.sleep(800)", problem=patient
+    )
     runner = machine("hall-1").start("--exit-when-idle", "20")
     until(VerdictCheck.objects.exists, 60)
     time.sleep(1)  # only to be inside the test; nothing below depends on it
 
-    assert verdicts(send(hall, ADD)) == ["Accepted"]
+    assert verdicts(send(opinion_site, ADD)) == ["Accepted"]
     assert runner.process.wait(120) == 0
     assert (Job.objects.count(), Opinion.objects.count()) == (2, 0)

@@ -119,9 +119,9 @@ def test_one_step_pauses_the_runner_and_returns_its_job(site, operator):
 
 
 @pytest.mark.parametrize("action", ["revoke_many", "pause_many", "resume_many", "retag_many"])
-def test_an_action_that_skips_every_ticked_runner_says_so(hall, action):
+def test_an_action_that_skips_every_ticked_runner_says_so(one_problem, action):
     operator = factories.logged_in(factories.UserFactory(superuser=True, password="secret"))
-    revoked = hall.runner("sold")
+    revoked = one_problem.runner("sold")
     queue.revoke(revoked, by="user:1", reason="earlier")
 
     answer = tick(operator, action, [revoked], reason="sold", password="secret", pools=["default"])

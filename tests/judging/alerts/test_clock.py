@@ -57,7 +57,7 @@ def test_all_ways_of_asking_agree_on_what_is_recent(db, clock, seconds, expected
     assert [is_recent(at, span, now=now), in_sql, in_query] == [expected] * 3
 
 
-def test_the_servers_go_on_sweeping(hall, clock):
+def test_the_servers_go_on_sweeping(one_problem, clock):
     clock.forward(minutes=AHEAD)
     assert sweep_if_due(timedelta(seconds=30)) is not None
     assert sweep_if_due(timedelta(seconds=30)) is None
@@ -98,7 +98,7 @@ def test_a_lease_that_ran_out_in_the_future_does_not_silence_a_live_runner(lesso
     assert answers(hall_1, clock)
 
 
-def test_the_channel_forgets_future_attempts_and_replaces_a_future_time(hall, clock):
+def test_the_channel_forgets_future_attempts_and_replaces_a_future_time(one_problem, clock):
     runner, key = queue.add_channel_runner("container", problem_types=["image@1"], tags=[])
     future = Clock() + timedelta(minutes=AHEAD)
     ChannelKey.objects.update(attempts=1000, counted_from=future)

@@ -10,13 +10,13 @@ from tests.support.versions import other_problem, our_runner
 
 
 @pytest.fixture
-def runner(hall, still_clock):
-    return our_runner(hall, workers=4)
+def runner(one_problem, still_clock):
+    return our_runner(one_problem, workers=4)
 
 
 @pytest.fixture
-def long(hall, runner):
-    other_problem(hall, priority=Priority.JURY).submit()
+def long(one_problem, runner):
+    other_problem(one_problem, priority=Priority.JURY).submit()
     return claimed(runner, lease_seconds=600)
 
 
@@ -33,17 +33,17 @@ def stalled_after(still_clock, long):
     return wait
 
 
-def test_a_hung_job_is_named_while_other_workers_are_busy(hall, runner, long, stalled_after):
+def test_a_hung_job_is_named_while_other_workers_are_busy(one_problem, runner, long, stalled_after):
     assert stalled_after(6) == []
-    hall.submit()
+    one_problem.submit()
     beside = claimed(runner, lease_seconds=600)
 
     assert stalled_after(5, beside) == [str(long.row.id)]
 
 
-def test_a_job_that_gave_way_is_named_only_when_it_does_not_go_on(hall, runner, long, stalled_after):
+def test_a_job_that_gave_way_is_named_only_when_it_does_not_go_on(one_problem, runner, long, stalled_after):
     assert stalled_after(6) == []
-    hall.submit()
+    one_problem.submit()
     urgent = queue.give_way(long.row.id, token=long.row.token, runner=runner, lease_seconds=600)
 
     assert [stalled_after(5, urgent), stalled_after(6, urgent)] == [[], []]

@@ -60,7 +60,7 @@ class Listener:
             self.believed |= faults
 
 
-class Hall:
+class FaultyRunners:
     """Runners, and what is really wrong with them."""
 
     def __init__(self, lesson, clock, chance, size):
@@ -176,7 +176,7 @@ def assert_shown(red, lines):
 @pytest.mark.parametrize(("seed", "size"), [(5, 30), (1, 2), (2, 1), (3, 3), (4, 12), (6, 2)])
 def test_each_receiver_ends_up_knowing_exactly_the_red_faults(lesson, clock, listeners, operator, *, seed, size):
     chance = random.Random(seed)
-    hall = Hall(lesson, clock, chance, size)
+    hall = FaultyRunners(lesson, clock, chance, size)
     steps = [hall.fill_disks, hall.mend_disks, hall.switch_off, hall.switch_on, hall.give_a_job_up, hall.judge_again, hall.let_it_age]
 
     for _ in range(6):
@@ -191,7 +191,7 @@ def test_each_receiver_ends_up_knowing_exactly_the_red_faults(lesson, clock, lis
 
 @pytest.mark.exhaustive
 def test_a_fault_that_comes_back_is_told_again(lesson, clock, listeners, operator):
-    hall = Hall(lesson, clock, random.Random(1), 1)
+    hall = FaultyRunners(lesson, clock, random.Random(1), 1)
 
     for step, believed in [(hall.give_a_job_up, {GIVEN_UP}), (hall.let_it_age, set()), (hall.give_a_job_up, {GIVEN_UP})]:
         step()
@@ -204,7 +204,7 @@ def test_a_fault_that_comes_back_is_told_again(lesson, clock, listeners, operato
 
 @pytest.mark.exhaustive
 def test_an_unwell_runner_that_dies_is_not_called_mended(lesson, clock, listeners):
-    hall = Hall(lesson, clock, random.Random(1), 2)
+    hall = FaultyRunners(lesson, clock, random.Random(1), 2)
     describe(hall.runners["lab-01"], fault=FULL)
     for _ in range(2):
         cron(hall, [])

@@ -10,7 +10,7 @@ from judging.files.images import IMAGE_TYPE
 from tests import factories
 from tests.factories import StaffFactory
 from tests.judging.channel.pushing import package
-from tests.support.channel import Hall, Wire, is_quiet, serving
+from tests.support.channel import ChannelSite, Wire, is_quiet, serving
 from tests.support.own_runner import OwnRunner
 from tests.support.patience import until
 
@@ -23,33 +23,33 @@ def served(movable_clock):
 
 
 @pytest.fixture
-def hall(served, clock):
+def channel_site(served, clock):
     """A hall on the common server."""
     with ExitStack() as lines:
-        yield Hall(served, factories.work(), lines)
+        yield ChannelSite(served, factories.work(), lines)
     until(is_quiet)
 
 
 @pytest.fixture
-def runner(hall) -> UUID:
-    return hall.runner(name="box 1")
+def runner(channel_site) -> UUID:
+    return channel_site.runner(name="box 1")
 
 
 @pytest.fixture
-def wire(hall, runner) -> Wire:
-    return hall.connect(runner)
+def wire(channel_site, runner) -> Wire:
+    return channel_site.connect(runner)
 
 
 @pytest.fixture
-def author(hall):
+def author(channel_site):
     return StaffFactory(username="author", permissions=["judging.add_problemversion"])
 
 
 @pytest.fixture
-def problem(hall):
+def problem(channel_site):
     """A problem that an image judges, without one as yet, and with tests in its package."""
-    hall.work = factories.work(problem_type=IMAGE_TYPE, package=factories.package(package()))
-    return hall.work.problem
+    channel_site.work = factories.work(problem_type=IMAGE_TYPE, package=factories.package(package()))
+    return channel_site.work.problem
 
 
 @pytest.fixture
@@ -58,7 +58,7 @@ def key(author, problem):
 
 
 @pytest.fixture
-def own(hall, tmp_path):
+def own(channel_site, tmp_path):
     """Our runner for the common server, not yet started."""
-    with closing(OwnRunner(hall.served.port, tmp_path)) as made:
+    with closing(OwnRunner(channel_site.served.port, tmp_path)) as made:
         yield made

@@ -45,15 +45,15 @@ NAP = f"100.{os.getpid()}"
 
 
 @pytest.fixture(autouse=True)
-def small_pool(hall):
+def small_pool(channel_site):
     needs.podman()
     Pool.objects.update_or_create(name="default", defaults={"memory_mib": 64, "disk_mib": 16})
 
 
 @pytest.fixture
-def careless(hall, author):
+def careless(channel_site, author):
     """A problem whose image lets the submission be its judge."""
-    return image_problem(hall.served.port, author, judge=". /judge/submission/*")
+    return image_problem(channel_site.served.port, author, judge=". /judge/submission/*")
 
 
 def leftovers(own):
@@ -72,8 +72,8 @@ def wrapped_podman(folder, script):
 
 
 @pytest.mark.exhaustive
-def test_the_manuals_image_gives_its_four_verdicts_and_no_program_harms_the_runner(hall, author, own, careless):
-    example = image_problem(hall.served.port, author)
+def test_the_manuals_image_gives_its_four_verdicts_and_no_program_harms_the_runner(channel_site, author, own, careless):
+    example = image_problem(channel_site.served.port, author)
     Problem.objects.filter(id=careless.problem.id).update(timeout_seconds=6)
     own.start("--images")
 
@@ -151,18 +151,18 @@ def test_a_broken_podman_makes_the_runner_unwell_and_costs_no_verdict(own, carel
 
 
 @pytest.fixture
-def images(hall, tmp_path):
-    with closing(Images(hall.served.http(""), tmp_path / "images", BoxSettings(tmp_path, f"i{os.getpid()}"))) as made:
+def images(channel_site, tmp_path):
+    with closing(Images(channel_site.served.http(""), tmp_path / "images", BoxSettings(tmp_path, f"i{os.getpid()}"))) as made:
         yield made
 
 
 @pytest.fixture
-def run(hall, images, careless):
+def run(channel_site, images, careless):
     """`run(script)` returns the result that the runner would send."""
 
     def ran(script, work=careless, **changes):
         send(work, script)
-        claimed = queue.claim_on_channel(hall.runner(problem_types=("image@1",)))
+        claimed = queue.claim_on_channel(channel_site.runner(problem_types=("image@1",)))
         frame = json.loads(write(job_frame(claimed, registry=""))) | changes
         claim = Claim("job", "token", 60, frame["claim"], frame)
         return images.do(HeldJob(claim, None), Executor(None, never))["results"][0]
@@ -194,11 +194,11 @@ def test_files_are_collected_only_from_the_container(run, careless, tmp_path):
 
 
 @pytest.mark.exhaustive
-def test_a_full_disk_and_a_missing_command_are_the_containers_own_failures(run, hall, author):
+def test_a_full_disk_and_a_missing_command_are_the_containers_own_failures(run, channel_site, author):
     with pytest.raises(Unjudgeable, match="more than 16 MiB of files"):
         run("for n in 1 2 3 4 5 6 7 8; do busybox yes >/$n; done; busybox sleep 30")
     with pytest.raises(Unjudgeable, match="does not start"):
-        run("", image_problem(hall.served.port, author, shell="/missing"))
+        run("", image_problem(channel_site.served.port, author, shell="/missing"))
 
 
 @pytest.mark.exhaustive
@@ -223,13 +223,13 @@ def test_a_failed_pull_is_told_apart_without_podmans_words(run, tmp_path, monkey
 
 
 @pytest.mark.exhaustive
-def test_a_job_waits_while_the_registry_is_away(own, careless, hall, tmp_path):
+def test_a_job_waits_while_the_registry_is_away(own, careless, channel_site, tmp_path):
     away = tmp_path / "away"
     away.touch()
     # A socket that does not listen refuses every connection.
     with socket.socket() as deaf:
         deaf.bind(("127.0.0.1", 0))
-        script = f'[ -e {away} ] && set -- "${{@/:{hall.served.port}/:{deaf.getsockname()[1]}}}"'
+        script = f'[ -e {away} ] && set -- "${{@/:{channel_site.served.port}/:{deaf.getsockname()[1]}}}"'
         own.start("--images", PATH=wrapped_podman(tmp_path, script))
         job = send(careless, ACCEPT)
         own.wait_for(lambda: own.row.unfetched and stored(job).state == "queued")
@@ -241,7 +241,7 @@ def test_a_job_waits_while_the_registry_is_away(own, careless, hall, tmp_path):
 
 
 @pytest.mark.exhaustive
-def test_without_a_network_only_the_jobs_that_need_one_wait(own, careless, hall, author, tmp_path):
+def test_without_a_network_only_the_jobs_that_need_one_wait(own, careless, channel_site, author, tmp_path):
     own.start("--images", PATH=wrapped_podman(tmp_path, '[[ "$*" =~ network=(slirp|pasta) ]] && exit 125'))
     Pool.objects.update(network=True)
     waiting = send(careless, ACCEPT)
@@ -250,7 +250,7 @@ def test_without_a_network_only_the_jobs_that_need_one_wait(own, careless, hall,
 
     Pool.objects.update(network=False)
 
-    assert own.outcome(send(image_problem(hall.served.port, author), SUM)) == "Accepted"
+    assert own.outcome(send(image_problem(channel_site.served.port, author), SUM)) == "Accepted"
     assert (own.row.fault, stored(waiting).deliveries) == ("", 0)
 
 
@@ -300,9 +300,9 @@ def test_the_self_test_notices_limits_that_podman_ignores(images, tmp_path, monk
 
 
 @pytest.mark.exhaustive
-def test_an_image_cannot_ask_for_the_runners_variables(run, hall, author, monkeypatch):
+def test_an_image_cannot_ask_for_the_runners_variables(run, channel_site, author, monkeypatch):
     monkeypatch.setenv("RUNNERS_OWN", "secret")
-    asking = image_problem(hall.served.port, author, judge="echo ${RUNNERS_OWN:-unset}", variables=["RUNNERS_OWN"])
+    asking = image_problem(channel_site.served.port, author, judge="echo ${RUNNERS_OWN:-unset}", variables=["RUNNERS_OWN"])
 
     assert run("", asking)["stdout"] == "unset\n"
 

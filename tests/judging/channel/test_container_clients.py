@@ -49,43 +49,43 @@ def refused(job: dict) -> set[str]:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("name", NAMES)
-def test_a_job_can_be_read_whatever_its_pool_is_called(hall, name):
-    hall.work = factories.work(pools=(name,))
-    wire = hall.connect(hall.runner(tags=(name,)))
-    hall.submit()
+def test_a_job_can_be_read_whatever_its_pool_is_called(channel_site, name):
+    channel_site.work = factories.work(pools=(name,))
+    wire = channel_site.connect(channel_site.runner(tags=(name,)))
+    channel_site.submit()
 
     assert refused(wire.ask("ready")) == set()
 
 
-def test_a_job_can_be_read_however_long_its_problem_may_take(hall, wire):
-    Problem.objects.filter(id=hall.work.problem.id).update(timeout_seconds=2**31 - 1)
-    hall.submit()
+def test_a_job_can_be_read_however_long_its_problem_may_take(channel_site, wire):
+    Problem.objects.filter(id=channel_site.work.problem.id).update(timeout_seconds=2**31 - 1)
+    channel_site.submit()
 
     assert refused(wire.ask("ready")) == set()
 
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("name", NAMES)
-def test_a_runner_can_be_named_by_its_slug_whatever_it_is_called(hall, name):
-    runner = hall.runner(name=name)
+def test_a_runner_can_be_named_by_its_slug_whatever_it_is_called(channel_site, name):
+    runner = channel_site.runner(name=name)
 
     assert is_slug(Runner.objects.get(id=runner).slug or "")
 
 
 @pytest.mark.exhaustive
-def test_pools_whose_names_have_no_letters_have_slugs_of_their_own(hall):
+def test_pools_whose_names_have_no_letters_have_slugs_of_their_own(channel_site):
     one, other = (Pool.objects.get_or_create(name=name)[0] for name in ("...", "日本"))
 
     assert spec_of(one).slug != spec_of(other).slug
 
 
 @pytest.mark.exhaustive
-def test_a_client_is_told_the_hardware_of_the_pool_and_what_to_collect(hall):
-    hall.work = factories.work(pools=("large",))
-    Problem.objects.filter(id=hall.work.problem.id).update(file_paths=["/tmp/verdict.json"])
+def test_a_client_is_told_the_hardware_of_the_pool_and_what_to_collect(channel_site):
+    channel_site.work = factories.work(pools=("large",))
+    Problem.objects.filter(id=channel_site.work.problem.id).update(file_paths=["/tmp/verdict.json"])
     Pool.objects.update_or_create(name="large", defaults={"cpu": 8, "memory_mib": 4096, "disk_mib": 2048, "architecture": "aarch64"})
-    wire = hall.connect(hall.runner(tags=("large",)))
-    hall.submit()
+    wire = channel_site.connect(channel_site.runner(tags=("large",)))
+    channel_site.submit()
 
     told = wire.ask("ready")
 
@@ -95,8 +95,8 @@ def test_a_client_is_told_the_hardware_of_the_pool_and_what_to_collect(hall):
 
 
 @pytest.mark.exhaustive
-def test_a_client_is_told_that_a_run_which_exits_with_1_is_complete(hall, wire):
-    hall.submit()
+def test_a_client_is_told_that_a_run_which_exits_with_1_is_complete(channel_site, wire):
+    channel_site.submit()
 
     assert wire.ask("ready")["config"]["allow_failure"] is True
 
@@ -107,9 +107,9 @@ class Client:
     It reads one answer after each heartbeat, which is the answer to what it said before: the last one is unread when the run ends.
     """
 
-    def __init__(self, hall, runner):
-        self.hall, self.runner = hall, runner
-        self.wire = hall.connect(runner)
+    def __init__(self, channel_site, runner):
+        self.channel_site, self.runner = channel_site, runner
+        self.wire = channel_site.connect(runner)
 
     def judge(self) -> str:
         """Take a job and run it; its id. The result is sent next."""
@@ -135,7 +135,7 @@ class Client:
                 assert answer["event"] == "ack"
                 return
             until_lost()
-            self.wire = self.hall.connect(self.runner)
+            self.wire = self.channel_site.connect(self.runner)
 
     def _next_answer(self) -> dict | None:
         try:
@@ -145,21 +145,21 @@ class Client:
 
 
 @pytest.mark.exhaustive
-def test_the_answer_to_a_heartbeat_is_not_taken_for_the_answer_to_a_result(hall, runner):
-    job = hall.submit()
-    wire = hall.connect(runner)
-    hall.handed(wire, job)
+def test_the_answer_to_a_heartbeat_is_not_taken_for_the_answer_to_a_result(channel_site, runner):
+    job = channel_site.submit()
+    wire = channel_site.connect(runner)
+    channel_site.handed(wire, job)
 
     assert [wire.ask(event) for event in ("running", "heartbeat", "ready")] == [{"event": "ack"}] * 3
 
 
 @pytest.mark.exhaustive
-def test_a_result_that_could_not_be_kept_is_sent_again_and_counts(hall, runner):
-    job = hall.submit()
-    client = Client(hall, runner)
+def test_a_result_that_could_not_be_kept_is_sent_again_and_counts(channel_site, runner):
+    job = channel_site.submit()
+    client = Client(channel_site, runner)
     assert client.judge() == str(job)
     until(lambda: stored(job).started_at is not None)
-    in_the_way = local_path(str(hall.work.problem.id))
+    in_the_way = local_path(str(channel_site.work.problem.id))
     assert in_the_way is not None
     in_the_way.write_bytes(b"where the folder of the outputs should be")
 

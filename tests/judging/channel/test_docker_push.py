@@ -14,9 +14,9 @@ ATTESTATION = "unknown"
 
 
 @pytest.fixture
-def parts(hall, key, problem):
+def parts(channel_site, key, problem):
     """Return a manifest for each architecture."""
-    made = {name: a_manifest(hall, key, problem, config={"architecture": name}) for name in ("amd64", "arm64", ATTESTATION)}
+    made = {name: a_manifest(channel_site, key, problem, config={"architecture": name}) for name in ("amd64", "arm64", ATTESTATION)}
     made[ATTESTATION]["layers"][0]["mediaType"] = "application/vnd.in-toto+json"
     return made
 
@@ -33,20 +33,20 @@ def index_of(parts: dict[str, dict]) -> dict:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("tag", ["latest", None], ids=["parts under the tag", "parts by digest"])
-def test_an_image_with_an_attestation_makes_one_version(hall, key, problem, parts, tag):
+def test_an_image_with_an_attestation_makes_one_version(channel_site, key, problem, parts, tag):
     del parts["arm64"]
 
-    answers = [put(hall, key, problem, part, tag or digest_of(json_of(part))) for part in parts.values()]
-    answers.append(put(hall, key, problem, index_of(parts)))
+    answers = [put(channel_site, key, problem, part, tag or digest_of(json_of(part))) for part in parts.values()]
+    answers.append(put(channel_site, key, problem, index_of(parts)))
 
     assert [answer.status_code for answer in answers] == [201] * 3
     assert problem.versions.exclude(image=None).get().image.digest == digest_of(json_of(parts["amd64"]))
 
 
 @pytest.mark.exhaustive
-def test_only_a_tag_changes_the_architecture(hall, key, problem, parts):
+def test_only_a_tag_changes_the_architecture(channel_site, key, problem, parts):
     for part in parts.values():
-        put(hall, key, problem, part, digest_of(json_of(part)))
+        put(channel_site, key, problem, part, digest_of(json_of(part)))
 
     for sent, tag, status, architecture in [
         (index_of(parts), "latest", 400, None),
@@ -56,7 +56,7 @@ def test_only_a_tag_changes_the_architecture(hall, key, problem, parts):
         (parts["arm64"], "switch-to-arm64", 201, "arm64"),
         (index_of(parts), "latest", 201, "arm64"),
     ]:
-        assert put(hall, key, problem, sent, tag).status_code == status
+        assert put(channel_site, key, problem, sent, tag).status_code == status
         assert push.present_architecture(problem.id) == architecture
 
 

@@ -20,10 +20,10 @@ DOCUMENTS: dict[str, dict[str, Any]] = {
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("event", DOCUMENTS)
 @pytest.mark.parametrize("held", [False, True], ids=["waiting", "held by another"])
-def test_what_is_said_of_anothers_job_and_of_none_is_answered_alike(hall, wire, event, held):
-    job = hall.submit()
+def test_what_is_said_of_anothers_job_and_of_none_is_answered_alike(channel_site, wire, event, held):
+    job = channel_site.submit()
     if held:
-        claimed_by(hall.runner(name="box 2"))
+        claimed_by(channel_site.runner(name="box 2"))
     before = stored(job)
 
     answers = []
@@ -35,13 +35,13 @@ def test_what_is_said_of_anothers_job_and_of_none_is_answered_alike(hall, wire, 
     assert (stored(job).state, stored(job).token, stored(job).n) == (before.state, before.token, before.n)
 
 
-def test_a_runner_that_exists_and_none_refuse_a_key_alike(hall, runner):
-    other = hall.runner(name="box 2")
+def test_a_runner_that_exists_and_none_refuse_a_key_alike(channel_site, runner):
+    other = channel_site.runner(name="box 2")
     refusals = []
 
     for named in (other, uuid4(), factories.pending_box().id):
         with pytest.raises(InvalidStatus) as refused:
-            hall.connect(named, key=hall.keys[runner])
+            channel_site.connect(named, key=channel_site.keys[runner])
         answer = refused.value.response
         headers = sorted((name, value) for name, value in answer.headers.raw_items() if name.lower() != "date")
         refusals.append((answer.status_code, headers, bytes(answer.body)))

@@ -17,7 +17,20 @@ from websockets.server import ServerProtocol
 from config.server.long_messages import LONGEST_FRAME, Frames, LongText
 from judging.channel.messages import Heartbeat, read_file
 from tests import factories
-from tests.support.channel import ACCEPTED, Hall, Wire, _target, frame, handshake, is_quiet, lines_at, memory, serving, stored, workers
+from tests.support.channel import (
+    ACCEPTED,
+    ChannelSite,
+    Wire,
+    _target,
+    frame,
+    handshake,
+    is_quiet,
+    lines_at,
+    memory,
+    serving,
+    stored,
+    workers,
+)
 from tests.support.patience import until
 
 
@@ -39,8 +52,8 @@ def raw(wire: Wire, data: bytes) -> None:
     ],
     ids=["invalid UTF-8", "a stray fragment", "a message in a message", "unmasked", "reserved bits", "eight exbibytes"],
 )
-def test_what_breaks_the_protocol_closes_with_its_code(hall, wire, data, code):
-    job = hall.running(wire)
+def test_what_breaks_the_protocol_closes_with_its_code(channel_site, wire, data, code):
+    job = channel_site.running(wire)
 
     raw(wire, data)
 
@@ -50,8 +63,8 @@ def test_what_breaks_the_protocol_closes_with_its_code(hall, wire, data, code):
 
 
 @pytest.mark.exhaustive
-def test_fragments_may_together_be_no_longer_than_a_message(hall, wire):
-    hall.running(wire)
+def test_fragments_may_together_be_no_longer_than_a_message(channel_site, wire):
+    channel_site.running(wire)
     piece = bytes(2**20)
     try:
         raw(wire, frame(Opcode.TEXT, piece, fin=False))
@@ -64,9 +77,9 @@ def test_fragments_may_together_be_no_longer_than_a_message(hall, wire):
 
 
 @pytest.mark.exhaustive
-def test_outputs_on_their_way_are_not_held_in_memory(hall, served):
+def test_outputs_on_their_way_are_not_held_in_memory(channel_site, served):
     """Eight runs that print 25 MiB each, sent as one frame or in fragments, whose last bytes have not come yet."""
-    lines = [hall.connect(hall.runner()) for _ in range(8)]
+    lines = [channel_site.connect(channel_site.runner()) for _ in range(8)]
     begun = memory(*workers(served))
     text = b'{"event": "heartbeat", "x": "' + b"x" * (25 * 2**20) + b'"}'
     for number, wire in enumerate(lines):
@@ -115,8 +128,8 @@ def test_cutting_long_frames_changes_no_message(seed):
 
 
 @pytest.mark.exhaustive
-def test_depth_is_no_way_in(hall, wire):
-    hall.running(wire)
+def test_depth_is_no_way_in(channel_site, wire):
+    channel_site.running(wire)
     wire.send('{"event": "completed", "x": ' + "[" * 200_000)
     # From Python 3.14 on, the size of the stack decides whether such a member can be skipped.
     wire.send('{"x": ' + "[" * 100_000 + "]" * 100_000 + ', "event": "completed"}')
@@ -157,15 +170,15 @@ def rubbish(random_: random.Random) -> str | bytes:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(4))
-def test_random_messages_harm_nobody(hall, served, seed):
+def test_random_messages_harm_nobody(channel_site, served, seed):
     """In every mode, while another runner works: any message is answered in the protocol's own words, or by closing the connection."""
     random_ = random.Random(seed)
-    bystander = hall.connect(hall.runner())
-    job = hall.running(bystander)
+    bystander = channel_site.connect(channel_site.runner())
+    job = channel_site.running(bystander)
     before = lines_at(served.port)
-    hostile = hall.runner()
+    hostile = channel_site.runner()
     for _ in range(6):
-        wire = hall.connect(hostile)
+        wire = channel_site.connect(hostile)
         for _ in range(30):
             wire.send(rubbish(random_))
         heard = drained(wire)
@@ -187,12 +200,12 @@ def drained(wire):
 
 
 @pytest.mark.exhaustive
-def test_a_runner_that_reads_nothing_holds_up_nobody(hall, served):
-    bystander = hall.connect(hall.runner())
-    hall.running(bystander)
-    deaf = hall.connect(hall.runner())
+def test_a_runner_that_reads_nothing_holds_up_nobody(channel_site, served):
+    bystander = channel_site.connect(channel_site.runner())
+    channel_site.running(bystander)
+    deaf = channel_site.connect(channel_site.runner())
     deaf.socket.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
-    hall.running(deaf)
+    channel_site.running(deaf)
     # Past the client, whose own thread reads.
     heartbeat = frame(Opcode.TEXT, b'{"event": "heartbeat"}')
     for _ in range(50):
@@ -201,12 +214,12 @@ def test_a_runner_that_reads_nothing_holds_up_nobody(hall, served):
 
 
 @pytest.mark.exhaustive
-def test_lines_cut_in_the_middle_of_anything_leave_nothing_behind(hall, served):
-    runner = hall.runner()
+def test_lines_cut_in_the_middle_of_anything_leave_nothing_behind(channel_site, served):
+    runner = channel_site.runner()
     until(is_quiet)
     before = lines_at(served.port)
     for cut in range(10):
-        wire = hall.connect(runner)
+        wire = channel_site.connect(runner)
         if cut % 3 == 0:
             wire.say("ready", poll_timeout=60)
         if cut % 3 == 1:
@@ -225,21 +238,21 @@ def test_a_thousand_idle_channels_cost_little_and_hold_nothing(movable_clock, cl
     """
     many = 1000
     with serving(ASSIZE_CHANNEL_ATTEMPTS="100000") as site, ExitStack() as lines:
-        hall = Hall(site, factories.work(), lines)
-        crowd = hall.runner(problem_types=("other@1",))
-        runner = hall.runner()
+        channel_site = ChannelSite(site, factories.work(), lines)
+        crowd = channel_site.runner(problem_types=("other@1",))
+        runner = channel_site.runner()
         for _ in range(20):
-            hall.connect(crowd)
+            channel_site.connect(crowd)
         before = memory(*workers(site))
-        opened = [handshake(hall, crowd) for _ in range(many)]
+        opened = [handshake(channel_site, crowd) for _ in range(many)]
         for line in opened:
             line.sendall(frame(Opcode.TEXT, b'{"event": "ready", "poll_timeout": 900}'))
-        wire = hall.connect(runner)
+        wire = channel_site.connect(runner)
         wire.say("ready", poll_timeout=900)
         until(lambda: is_quiet_for(1.0), 60)
         each = (memory(*workers(site)) - before) / many
 
-        job = hall.submit()
+        job = channel_site.submit()
         assert wire.hear()["uuid"] == str(job)
 
         until(lambda: not open_transactions())

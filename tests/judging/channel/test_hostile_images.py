@@ -35,9 +35,11 @@ UNKNOWN = "sha256:" + "0" * 64
 @pytest.mark.parametrize(
     "credentials", ["Basic é", "Basic " + base64.b64encode(b"\xff\xfe").decode(), "Basic", "Basic !", "Bearer é.é.é"], ids=ascii
 )
-def test_credentials_that_are_no_text_open_nothing(hall, credentials):
+def test_credentials_that_are_no_text_open_nothing(channel_site, credentials):
     for path in ("/v2/token", "/v2/"):
-        answer = httpx.get(hall.served.http(path), headers=[(b"authorization", credentials.encode("latin-1"))], timeout=ANSWER_SECONDS)
+        answer = httpx.get(
+            channel_site.served.http(path), headers=[(b"authorization", credentials.encode("latin-1"))], timeout=ANSWER_SECONDS
+        )
 
         assert answer.status_code == 401
 
@@ -48,10 +50,14 @@ def test_credentials_that_are_no_text_open_nothing(hall, credentials):
     [DEEP, b'{"a": "\xff", ', b'{"annotations": ' + DEEP + b", ", b'{"a": ' + b"[" * 200 + b"]" * 200 + b", ", UNCLOSED],
     ids=["deep", "no text", "deep inside", "within Python's own limit", "unclosed"],
 )
-def test_a_manifest_that_cannot_be_kept_is_refused(hall, key, problem, document):
-    good = json_of(a_manifest(hall, key, problem))
+def test_a_manifest_that_cannot_be_kept_is_refused(channel_site, key, problem, document):
+    good = json_of(a_manifest(channel_site, key, problem))
     answer = ask(
-        hall, key, "PUT", f"/v2/{problem.id}/manifests/latest", content=document if document in (DEEP, UNCLOSED) else document + good[1:]
+        channel_site,
+        key,
+        "PUT",
+        f"/v2/{problem.id}/manifests/latest",
+        content=document if document in (DEEP, UNCLOSED) else document + good[1:],
     )
 
     assert (answer.status_code, answer.json()["errors"][0]["code"]) == (400, "MANIFEST_INVALID")
@@ -69,20 +75,20 @@ def test_a_manifest_that_cannot_be_kept_is_refused(hall, key, problem, document)
     ],
     ids=lambda value: str(value)[:30],
 )
-def test_a_manifest_that_lies_about_a_layer_is_refused_with_the_reason(hall, key, problem, changed, words):
-    manifest = a_manifest(hall, key, problem)
+def test_a_manifest_that_lies_about_a_layer_is_refused_with_the_reason(channel_site, key, problem, changed, words):
+    manifest = a_manifest(channel_site, key, problem)
 
-    answer = put(hall, key, problem, manifest | {"layers": [manifest["layers"][0] | changed]})
+    answer = put(channel_site, key, problem, manifest | {"layers": [manifest["layers"][0] | changed]})
 
     assert (answer.status_code, answer.json()["errors"][0]["code"]) == (400, "MANIFEST_INVALID")
     assert words in answer.json()["errors"][0]["message"]
 
 
 @pytest.mark.exhaustive
-def test_thousands_of_layers_and_an_index_are_refused_in_their_own_words(hall, key, problem):
-    manifest = a_manifest(hall, key, problem)
+def test_thousands_of_layers_and_an_index_are_refused_in_their_own_words(channel_site, key, problem):
+    manifest = a_manifest(channel_site, key, problem)
     index = {"schemaVersion": 2, "manifests": [manifest["config"]]}
-    answers = [put(hall, key, problem, sent) for sent in (manifest | {"layers": manifest["layers"] * 5000}, index)]
+    answers = [put(channel_site, key, problem, sent) for sent in (manifest | {"layers": manifest["layers"] * 5000}, index)]
 
     assert [answer.status_code for answer in answers] == [400, 400]
     many, several = (answer.json()["errors"][0]["message"] for answer in answers)
@@ -111,9 +117,9 @@ def test_thousands_of_layers_and_an_index_are_refused_in_their_own_words(hall, k
     ],
     ids=lambda config: ascii(config)[:60],
 )
-def test_a_configuration_that_no_runner_can_read_is_refused(hall, key, problem, config):
+def test_a_configuration_that_no_runner_can_read_is_refused(channel_site, key, problem, config):
     """Else each job of the problem would be lost only when a runner takes it."""
-    answer = put(hall, key, problem, a_manifest(hall, key, problem, config=config))
+    answer = put(channel_site, key, problem, a_manifest(channel_site, key, problem, config=config))
 
     assert (answer.status_code, answer.json()["errors"][0]["code"]) == (400, "MANIFEST_INVALID")
     assert not JudgeImage.objects.filter(problem=problem).exists()
@@ -121,31 +127,31 @@ def test_a_configuration_that_no_runner_can_read_is_refused(hall, key, problem, 
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["%00", "sha256:%00", "%ff", "a" * 5000, UNKNOWN], ids=lambda name: name[:20])
-def test_an_address_with_any_name_in_it_is_only_unknown(hall, key, problem, name):
+def test_an_address_with_any_name_in_it_is_only_unknown(channel_site, key, problem, name):
     for path in (f"manifests/{name}", f"blobs/{name}", f"blobs/uploads/{name}", f"tags/{name}"):
-        answer = ask(hall, key, "GET", f"/v2/{problem.id}/{path}")
+        answer = ask(channel_site, key, "GET", f"/v2/{problem.id}/{path}")
 
         assert answer.status_code == 404, path
-    assert ask(hall, key, "GET", f"/v2/{name}/manifests/{UNKNOWN}").status_code in {403, 404}
+    assert ask(channel_site, key, "GET", f"/v2/{name}/manifests/{UNKNOWN}").status_code in {403, 404}
 
 
 @pytest.mark.exhaustive
-def test_an_image_is_not_said_to_be_deleted(hall, key, problem):
+def test_an_image_is_not_said_to_be_deleted(channel_site, key, problem):
     """A tool that deletes takes any 2xx for done."""
-    digest = put(hall, key, problem, a_manifest(hall, key, problem)).headers["Docker-Content-Digest"]
+    digest = put(channel_site, key, problem, a_manifest(channel_site, key, problem)).headers["Docker-Content-Digest"]
 
     for path in (f"manifests/{digest}", f"blobs/{digest_of(b'a layer')}"):
-        answer = ask(hall, key, "DELETE", f"/v2/{problem.id}/{path}")
+        answer = ask(channel_site, key, "DELETE", f"/v2/{problem.id}/{path}")
         assert (answer.status_code, answer.json()["errors"][0]["code"]) == (405, "UNSUPPORTED")
-    assert ask(hall, key, "GET", f"/v2/{problem.id}/manifests/{digest}").status_code == 200
+    assert ask(channel_site, key, "GET", f"/v2/{problem.id}/manifests/{digest}").status_code == 200
 
 
 @pytest.mark.exhaustive
-def test_what_belongs_to_an_index_opens_no_version(hall, key, problem):
+def test_what_belongs_to_an_index_opens_no_version(channel_site, key, problem):
     """A tool that pushes the images of several platforms sends them by their digests first, and then the index."""
     for architecture in ("amd64", "arm64"):
-        manifest = a_manifest(hall, key, problem, config={"architecture": architecture})
-        digest = put(hall, key, problem, manifest, reference=digest_of(json_of(manifest))).headers["Docker-Content-Digest"]
+        manifest = a_manifest(channel_site, key, problem, config={"architecture": architecture})
+        digest = put(channel_site, key, problem, manifest, reference=digest_of(json_of(manifest))).headers["Docker-Content-Digest"]
         assert JudgeImage.objects.filter(problem=problem, digest=digest).exists()
 
     assert ProblemVersion.objects.filter(problem=problem).count() == 1
@@ -164,64 +170,64 @@ def test_a_blob_that_comes_in_parts_may_be_as_large_as_one_in_a_single_piece(pro
 
 
 @pytest.mark.exhaustive
-def test_who_hangs_up_in_the_middle_of_a_blob_leaves_nothing(hall, key, problem):
+def test_who_hangs_up_in_the_middle_of_a_blob_leaves_nothing(channel_site, key, problem):
     digest, content = digest_of(b"a" * 200_000), b"a" * 200_000
     head = f"POST /v2/{problem.id}/blobs/uploads/?digest={digest} HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer {key}\r\n"
-    with socket.create_connection(("127.0.0.1", hall.served.port)) as line:
+    with socket.create_connection(("127.0.0.1", channel_site.served.port)) as line:
         line.sendall(f"{head}Content-Length: {len(content)}\r\n\r\n".encode() + content[:100_000])
 
     assert not ImageBlob.objects.filter(problem=problem).exists()
-    assert push_blob(hall, key, problem, content) == digest
+    assert push_blob(channel_site, key, problem, content) == digest
 
 
 @pytest.mark.exhaustive
-def test_the_same_image_pushed_many_times_at_once_is_one_version(hall, key, problem):
+def test_the_same_image_pushed_many_times_at_once_is_one_version(channel_site, key, problem):
     with ThreadPoolExecutor(8) as pool:
-        answers = list(pool.map(lambda _: put(hall, key, problem, a_manifest(hall, key, problem)), range(8)))
+        answers = list(pool.map(lambda _: put(channel_site, key, problem, a_manifest(channel_site, key, problem)), range(8)))
 
     assert {answer.status_code for answer in answers} == {201}
     assert ProblemVersion.objects.filter(problem=problem).count() == 2
 
 
 @pytest.mark.parametrize("problem_type", [IMAGE_TYPE, factories.STANDARD_IO])
-def test_a_runner_reads_the_program_of_its_own_job_and_of_no_other(hall, key, problem, problem_type):
+def test_a_runner_reads_the_program_of_its_own_job_and_of_no_other(channel_site, key, problem, problem_type):
     """Both are of one problem, and both runners hold a job at the time."""
-    put(hall, key, problem, a_manifest(hall, key, problem))
-    work = factories.Work(problem, ProblemVersion.objects.filter(problem=problem)[0], hall.work.lane)
-    hall.work = work if problem_type == IMAGE_TYPE else factories.work()
+    put(channel_site, key, problem, a_manifest(channel_site, key, problem))
+    work = factories.Work(problem, ProblemVersion.objects.filter(problem=problem)[0], channel_site.work.lane)
+    channel_site.work = work if problem_type == IMAGE_TYPE else factories.work()
     told = []
     for source in (b"the first team's", b"the second team's"):
-        hall.submit(source=factories.stored_file(source))
-        told.append(hall.connect(hall.runner(problem_types=(problem_type,))).ask("ready"))
-    own, other = (_readable(hall, job["oci_token"], job) for job in told)
+        channel_site.submit(source=factories.stored_file(source))
+        told.append(channel_site.connect(channel_site.runner(problem_types=(problem_type,))).ask("ready"))
+    own, other = (_readable(channel_site, job["oci_token"], job) for job in told)
 
     assert any(b"the first team's" in content for content in own.values())
     for digest in other.keys() - own.keys():
-        assert ask(hall, told[0]["oci_token"], "GET", f"/v2/{told[0]['config']['project']}/blobs/{digest}").status_code == 404
+        assert ask(channel_site, told[0]["oci_token"], "GET", f"/v2/{told[0]['config']['project']}/blobs/{digest}").status_code == 404
     assert not any(b"the second team's" in content for content in own.values())
 
 
-def _readable(hall, token, job) -> dict[str, bytes]:
+def _readable(channel_site, token, job) -> dict[str, bytes]:
     """All that a job's token opens by the names its runner was told, by digest."""
     repository = f"/v2/{job['config']['project']}"
-    manifest = ask(hall, token, "GET", f"{repository}/manifests/{job['config']['digest']}").json()
+    manifest = ask(channel_site, token, "GET", f"{repository}/manifests/{job['config']['digest']}").json()
     digests = [blob["digest"] for blob in (manifest["config"], *manifest["layers"])]
     digests += [f"sha256:{file['sha256']}" for file in job["claim"]["files"]]
-    answers = {digest: ask(hall, token, "GET", f"{repository}/blobs/{digest}") for digest in digests}
+    answers = {digest: ask(channel_site, token, "GET", f"{repository}/blobs/{digest}") for digest in digests}
     return {digest: answer.content for digest, answer in answers.items() if answer.is_success}
 
 
 @pytest.mark.exhaustive
-def test_no_job_is_given_up_because_its_image_could_not_be_read_for_a_moment(hall, key, problem, clock):
+def test_no_job_is_given_up_because_its_image_could_not_be_read_for_a_moment(channel_site, key, problem, clock):
     """All runners ask for the job while the storage is away, and each would use up one of its deliveries."""
-    manifest = a_manifest(hall, key, problem, config={"author": "this test"})
-    put(hall, key, problem, manifest)
-    hall.work = factories.Work(problem, ProblemVersion.objects.filter(problem=problem)[0], hall.work.lane)
-    job = hall.submit()
+    manifest = a_manifest(channel_site, key, problem, config={"author": "this test"})
+    put(channel_site, key, problem, manifest)
+    channel_site.work = factories.Work(problem, ProblemVersion.objects.filter(problem=problem)[0], channel_site.work.lane)
+    job = channel_site.submit()
     content = local_path(blob_name(manifest["config"]["digest"].removeprefix("sha256:")))
     assert content is not None
     away = content.rename(content.with_suffix(".away"))
-    lines = [hall.connect(hall.runner(problem_types=(IMAGE_TYPE,))) for _ in range(9)]
+    lines = [channel_site.connect(channel_site.runner(problem_types=(IMAGE_TYPE,))) for _ in range(9)]
     for line in lines:
         assert line.ask("ready", poll_timeout=1) == {"event": "no_job"}
 
@@ -229,14 +235,14 @@ def test_no_job_is_given_up_because_its_image_could_not_be_read_for_a_moment(hal
     clock.forward(seconds=101)
     resume_found()
 
-    hall.handed(lines[1], job)
+    channel_site.handed(lines[1], job)
 
 
 @pytest.mark.exhaustive
-def test_a_problem_made_by_mistake_is_deleted_with_its_image(hall, author):
+def test_a_problem_made_by_mistake_is_deleted_with_its_image(channel_site, author):
     problem = ProblemFactory(slug="a-mistake", title="A mistake", problem_type=IMAGE_TYPE)
     key = tokens.mint_push(f"user:{author.pk}", problem=problem.id)
-    assert put(hall, key, problem, a_manifest(hall, key, problem)).status_code == 201
+    assert put(channel_site, key, problem, a_manifest(channel_site, key, problem)).status_code == 201
     client = Client()
     client.force_login(UserFactory(superuser=True))
 

@@ -58,8 +58,8 @@ def skopeo(*arguments) -> subprocess.CompletedProcess:
     return subprocess.run(["skopeo", "--insecure-policy", "copy", *arguments], capture_output=True, text=True, timeout=60, check=False)
 
 
-def pushed(hall, example, problem, credentials: str) -> subprocess.CompletedProcess:
-    address = f"docker://127.0.0.1:{hall.served.port}/{problem.id}:latest"
+def pushed(channel_site, example, problem, credentials: str) -> subprocess.CompletedProcess:
+    address = f"docker://127.0.0.1:{channel_site.served.port}/{problem.id}:latest"
     return skopeo("--dest-tls-verify=false", credentials, f"oci:{example}", address)
 
 
@@ -101,12 +101,14 @@ def run(image: Path, root: Path, *, rights: tuple[str, ...] = RIGHTS) -> list[di
 @pytest.mark.exhaustive
 @pytest.mark.usefixtures("tools")
 @needs_root
-def test_the_example_judges_an_accepted_a_wrong_and_a_crashing_submission(hall, example, key, problem, tmp_path):
-    assert pushed(hall, example, problem, f"--dest-registry-token={key}").returncode == 0
+def test_the_example_judges_an_accepted_a_wrong_and_a_crashing_submission(channel_site, example, key, problem, tmp_path):
+    assert pushed(channel_site, example, problem, f"--dest-registry-token={key}").returncode == 0
     version = ProblemVersion.objects.filter(problem=problem)[0]
-    wire = hall.connect(hall.runner(problem_types=(IMAGE_TYPE,)))
+    wire = channel_site.connect(channel_site.runner(problem_types=(IMAGE_TYPE,)))
     for number, (program, verdict) in enumerate(PROGRAMS):
-        job = factories.submission(factories.Work(problem, version, hall.work.lane), source=factories.stored_file(program.encode())).job
+        job = factories.submission(
+            factories.Work(problem, version, channel_site.work.lane), source=factories.stored_file(program.encode())
+        ).job
         told = wire.ask("ready")
         folder = tmp_path / str(number)
         folder.mkdir()
@@ -122,11 +124,11 @@ def test_the_example_judges_an_accepted_a_wrong_and_a_crashing_submission(hall, 
 @pytest.mark.exhaustive
 @pytest.mark.usefixtures("tools")
 @needs_root
-def test_the_example_blames_no_program_for_a_box_in_which_it_cannot_judge(hall, example, key, problem, tmp_path):
-    assert pushed(hall, example, problem, f"--dest-registry-token={key}").returncode == 0
-    work = factories.Work(problem, ProblemVersion.objects.filter(problem=problem)[0], hall.work.lane)
+def test_the_example_blames_no_program_for_a_box_in_which_it_cannot_judge(channel_site, example, key, problem, tmp_path):
+    assert pushed(channel_site, example, problem, f"--dest-registry-token={key}").returncode == 0
+    work = factories.Work(problem, ProblemVersion.objects.filter(problem=problem)[0], channel_site.work.lane)
     job = factories.submission(work, source=factories.stored_file(SUM.encode())).job
-    wire = hall.connect(hall.runner(problem_types=(IMAGE_TYPE,)))
+    wire = channel_site.connect(channel_site.runner(problem_types=(IMAGE_TYPE,)))
     told = wire.ask("ready")
     wire.ask("running")
 
@@ -137,66 +139,66 @@ def test_the_example_blames_no_program_for_a_box_in_which_it_cannot_judge(hall, 
 
 @pytest.mark.exhaustive
 @pytest.mark.usefixtures("tools")
-def test_a_tool_that_logs_in_pushes_with_the_key_as_its_password(hall, example, key, problem):
-    done = pushed(hall, example, problem, f"--dest-creds=author:{key}")
+def test_a_tool_that_logs_in_pushes_with_the_key_as_its_password(channel_site, example, key, problem):
+    done = pushed(channel_site, example, problem, f"--dest-creds=author:{key}")
 
     assert done.returncode == 0, done.stderr
     assert JudgeImage.objects.filter(problem=problem).exists()
-    assert pushed(hall, example, problem, "--dest-creds=author:password").returncode != 0
+    assert pushed(channel_site, example, problem, "--dest-creds=author:password").returncode != 0
 
 
 @pytest.mark.exhaustive
-def test_a_blob_comes_in_parts_and_goes_on_where_it_stopped(hall, key, problem):
-    begun = ask(hall, key, "POST", f"/v2/{problem.id}/blobs/uploads/")
+def test_a_blob_comes_in_parts_and_goes_on_where_it_stopped(channel_site, key, problem):
+    begun = ask(channel_site, key, "POST", f"/v2/{problem.id}/blobs/uploads/")
     place = begun.headers["Location"]
-    first = ask(hall, key, "PATCH", place, content=b"first ")
-    early = ask(hall, key, "PATCH", place, content=b"third", headers={"Content-Range": "12-16"})
-    standing = ask(hall, key, "GET", place)
-    second = ask(hall, key, "PATCH", place, content=b"second ", headers={"Content-Range": "6-12"})
+    first = ask(channel_site, key, "PATCH", place, content=b"first ")
+    early = ask(channel_site, key, "PATCH", place, content=b"third", headers={"Content-Range": "12-16"})
+    standing = ask(channel_site, key, "GET", place)
+    second = ask(channel_site, key, "PATCH", place, content=b"second ", headers={"Content-Range": "6-12"})
     digest = digest_of(b"first second third")
-    ended = ask(hall, key, "PUT", f"{place}?digest={digest}", content=b"third")
+    ended = ask(channel_site, key, "PUT", f"{place}?digest={digest}", content=b"third")
 
     assert [one.status_code for one in (begun, first, early, standing, second, ended)] == [202, 202, 416, 204, 202, 201]
     assert standing.headers["Range"] == "0-5"
-    assert ask(hall, key, "GET", ended.headers["Location"]).content == b"first second third"
+    assert ask(channel_site, key, "GET", ended.headers["Location"]).content == b"first second third"
 
 
 @pytest.mark.exhaustive
-def test_a_blob_with_another_digest_is_refused_and_not_kept(hall, key, problem):
+def test_a_blob_with_another_digest_is_refused_and_not_kept(channel_site, key, problem):
     wrong = digest_of(b"something else")
-    at_once = ask(hall, key, "POST", f"/v2/{problem.id}/blobs/uploads/?digest={wrong}", content=b"content")
-    place = ask(hall, key, "POST", f"/v2/{problem.id}/blobs/uploads/").headers["Location"]
-    ask(hall, key, "PATCH", place, content=b"content")
-    in_parts = ask(hall, key, "PUT", f"{place}?digest={wrong}")
+    at_once = ask(channel_site, key, "POST", f"/v2/{problem.id}/blobs/uploads/?digest={wrong}", content=b"content")
+    place = ask(channel_site, key, "POST", f"/v2/{problem.id}/blobs/uploads/").headers["Location"]
+    ask(channel_site, key, "PATCH", place, content=b"content")
+    in_parts = ask(channel_site, key, "PUT", f"{place}?digest={wrong}")
 
     assert [answer.json()["errors"][0]["code"] for answer in (at_once, in_parts)] == ["DIGEST_INVALID"] * 2
     assert not ImageBlob.objects.filter(problem=problem).exists()
 
 
 @pytest.mark.exhaustive
-def test_an_image_cannot_name_what_was_pushed_for_another_problem(hall, author, key, problem):
+def test_an_image_cannot_name_what_was_pushed_for_another_problem(channel_site, author, key, problem):
     """The digest of a secret package is no way to read it."""
     other = factories.work(problem_type=IMAGE_TYPE).problem
-    manifest = a_manifest(hall, tokens.mint_push(f"user:{author.pk}", problem=other.id), other)
+    manifest = a_manifest(channel_site, tokens.mint_push(f"user:{author.pk}", problem=other.id), other)
     secret = {"mediaType": manifest["layers"][0]["mediaType"], "digest": digest_of(package()), "size": len(package())}
 
-    assert put(hall, key, problem, manifest).json()["errors"][0]["code"] == "MANIFEST_INVALID"
-    own = a_manifest(hall, key, problem)
-    assert put(hall, key, problem, own | {"layers": [*own["layers"], secret]}).status_code == 400
-    assert ask(hall, key, "GET", f"/v2/{problem.id}/blobs/{secret['digest']}").status_code == 404
+    assert put(channel_site, key, problem, manifest).json()["errors"][0]["code"] == "MANIFEST_INVALID"
+    own = a_manifest(channel_site, key, problem)
+    assert put(channel_site, key, problem, own | {"layers": [*own["layers"], secret]}).status_code == 400
+    assert ask(channel_site, key, "GET", f"/v2/{problem.id}/blobs/{secret['digest']}").status_code == 404
 
 
 @pytest.mark.exhaustive
-def test_each_push_is_the_next_version_and_an_image_never_changes(hall, key, problem):
-    first, second = a_manifest(hall, key, problem), a_manifest(hall, key, problem, layers=(b"another",))
-    answers = [put(hall, key, problem, manifest) for manifest in (first, first, second, first)]
+def test_each_push_is_the_next_version_and_an_image_never_changes(channel_site, key, problem):
+    first, second = a_manifest(channel_site, key, problem), a_manifest(channel_site, key, problem, layers=(b"another",))
+    answers = [put(channel_site, key, problem, manifest) for manifest in (first, first, second, first)]
     digests = [answer.headers["Docker-Content-Digest"] for answer in answers]
 
     versions = ProblemVersion.objects.filter(problem=problem).order_by("number")
     assert [version.image and version.image.digest for version in versions] == [None, digests[0], digests[2], digests[0]]
     assert {version.package_id for version in versions} == {versions[0].package_id}
     assert JudgeImage.objects.filter(problem=problem).count() == 2
-    changed = put(hall, key, problem, second, reference=digests[0])
+    changed = put(channel_site, key, problem, second, reference=digests[0])
     assert changed.json()["errors"][0]["code"] == "DIGEST_INVALID"
 
 
@@ -212,8 +214,8 @@ def test_each_push_is_the_next_version_and_an_image_never_changes(hall, key, pro
     ],
     ids=str,
 )
-def test_an_image_that_cannot_run_is_refused_with_the_reason(hall, key, problem, config, words):
-    answer = put(hall, key, problem, a_manifest(hall, key, problem, config=config))
+def test_an_image_that_cannot_run_is_refused_with_the_reason(channel_site, key, problem, config, words):
+    answer = put(channel_site, key, problem, a_manifest(channel_site, key, problem, config=config))
 
     assert answer.status_code == 400
     assert words in answer.json()["errors"][0]["message"]
@@ -221,36 +223,36 @@ def test_an_image_that_cannot_run_is_refused_with_the_reason(hall, key, problem,
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("document", [b"", b"[]", b"{}", b'{"schemaVersion": 2, "manifests": []}', b"\xff"], ids=str)
-def test_what_is_no_manifest_is_refused(hall, key, problem, document):
-    answer = ask(hall, key, "PUT", f"/v2/{problem.id}/manifests/latest", content=document)
+def test_what_is_no_manifest_is_refused(channel_site, key, problem, document):
+    answer = ask(channel_site, key, "PUT", f"/v2/{problem.id}/manifests/latest", content=document)
 
     assert (answer.status_code, answer.json()["errors"][0]["code"]) == (400, "MANIFEST_INVALID")
 
 
 @pytest.mark.exhaustive
-def test_only_a_problem_that_an_image_judges_takes_one(hall, author):
+def test_only_a_problem_that_an_image_judges_takes_one(channel_site, author):
     other = factories.work().problem
     key = tokens.mint_push(f"user:{author.pk}", problem=other.id)
 
-    assert IMAGE_TYPE in put(hall, key, other, a_manifest(hall, key, other)).json()["errors"][0]["message"]
+    assert IMAGE_TYPE in put(channel_site, key, other, a_manifest(channel_site, key, other)).json()["errors"][0]["message"]
 
 
-def test_a_key_opens_one_problem_for_one_account_and_one_day(hall, author, key, problem, clock):
+def test_a_key_opens_one_problem_for_one_account_and_one_day(channel_site, author, key, problem, clock):
     other = factories.work(problem_type=IMAGE_TYPE).problem
-    assert ask(hall, key, "POST", f"/v2/{other.id}/blobs/uploads/").status_code == 403
-    assert ask(hall, key, "GET", "/v2/").status_code == 200
+    assert ask(channel_site, key, "POST", f"/v2/{other.id}/blobs/uploads/").status_code == 403
+    assert ask(channel_site, key, "GET", "/v2/").status_code == 200
 
     clock.forward(hours=25)
-    assert ask(hall, key, "GET", "/v2/").status_code == 401
+    assert ask(channel_site, key, "GET", "/v2/").status_code == 401
     fresh = tokens.mint_push(f"user:{author.pk}", problem=problem.id)
-    assert ask(hall, fresh, "GET", "/v2/").status_code == 200
+    assert ask(channel_site, fresh, "GET", "/v2/").status_code == 200
     author.user_permissions.clear()
-    assert ask(hall, fresh, "GET", "/v2/").status_code == 401
+    assert ask(channel_site, fresh, "GET", "/v2/").status_code == 401
 
 
 @pytest.mark.exhaustive
-def test_a_key_is_the_password_where_a_tool_logs_in(hall, key):
-    challenge = httpx.get(hall.served.http("/v2/"), timeout=ANSWER_SECONDS).headers["WWW-Authenticate"]
+def test_a_key_is_the_password_where_a_tool_logs_in(channel_site, key):
+    challenge = httpx.get(channel_site.served.http("/v2/"), timeout=ANSWER_SECONDS).headers["WWW-Authenticate"]
     realm = challenge.split('"')[1]
 
     assert httpx.get(realm, auth=("author", key), timeout=ANSWER_SECONDS).json()["token"] == key
@@ -259,12 +261,12 @@ def test_a_key_is_the_password_where_a_tool_logs_in(hall, key):
 
 @pytest.mark.exhaustive
 @pytest.mark.usefixtures("tools")
-def test_a_tool_that_logs_in_pulls_with_the_jobs_token_as_its_password(hall, key, problem, tmp_path):
-    put(hall, key, problem, a_manifest(hall, key, problem, layers=(tar(),)))
+def test_a_tool_that_logs_in_pulls_with_the_jobs_token_as_its_password(channel_site, key, problem, tmp_path):
+    put(channel_site, key, problem, a_manifest(channel_site, key, problem, layers=(tar(),)))
     version = ProblemVersion.objects.filter(problem=problem)[0]
-    factories.submission(factories.Work(problem, version, hall.work.lane))
-    told = hall.connect(hall.runner(problem_types=(IMAGE_TYPE,))).ask("ready")
-    source = f"docker://127.0.0.1:{hall.served.port}/{problem.id}@{told['config']['digest']}"
+    factories.submission(factories.Work(problem, version, channel_site.work.lane))
+    told = channel_site.connect(channel_site.runner(problem_types=(IMAGE_TYPE,))).ask("ready")
+    source = f"docker://127.0.0.1:{channel_site.served.port}/{problem.id}@{told['config']['digest']}"
 
     copied = skopeo("--src-tls-verify=false", f"--src-creds=job:{told['oci_token']}", source, f"dir:{tmp_path}")
 
@@ -272,42 +274,42 @@ def test_a_tool_that_logs_in_pulls_with_the_jobs_token_as_its_password(hall, key
 
 
 @pytest.mark.exhaustive
-def test_an_image_is_served_only_to_the_runner_that_holds_a_job_which_needs_it(hall, key, problem):
-    put(hall, key, problem, a_manifest(hall, key, problem))
+def test_an_image_is_served_only_to_the_runner_that_holds_a_job_which_needs_it(channel_site, key, problem):
+    put(channel_site, key, problem, a_manifest(channel_site, key, problem))
     version = ProblemVersion.objects.filter(problem=problem)[0]
-    job = factories.submission(factories.Work(problem, version, hall.work.lane)).job
-    other = hall.connect(hall.runner())
-    hall.work = factories.work()
-    hall.handed(other, hall.submit())
+    job = factories.submission(factories.Work(problem, version, channel_site.work.lane)).job
+    other = channel_site.connect(channel_site.runner())
+    channel_site.work = factories.work()
+    channel_site.handed(other, channel_site.submit())
     other_job = other.seen[-1]
-    wire = hall.connect(hall.runner(problem_types=(IMAGE_TYPE,)))
-    hall.handed(wire, job)
+    wire = channel_site.connect(channel_site.runner(problem_types=(IMAGE_TYPE,)))
+    channel_site.handed(wire, job)
     config, token = wire.seen[-1]["config"], wire.seen[-1]["oci_token"]
     manifest = f"/v2/{problem.id}/manifests/{config['digest']}"
 
-    assert ask(hall, token, "GET", manifest).status_code == 200
-    assert ask(hall, other_job["oci_token"], "GET", manifest).status_code == 403
-    assert ask(hall, token, "PUT", manifest, content=b"{}").status_code == 405
+    assert ask(channel_site, token, "GET", manifest).status_code == 200
+    assert ask(channel_site, other_job["oci_token"], "GET", manifest).status_code == 403
+    assert ask(channel_site, token, "PUT", manifest, content=b"{}").status_code == 405
     wire.ask("canceled", job=job)
-    assert ask(hall, token, "GET", manifest).status_code == 401
+    assert ask(channel_site, token, "GET", manifest).status_code == 401
 
 
 @pytest.mark.exhaustive
-def test_a_runner_that_only_runs_images_is_never_offered_a_job_without_one(hall):
-    hall.submit()
-    wire = hall.connect(hall.runner(problem_types=(IMAGE_TYPE,)))
+def test_a_runner_that_only_runs_images_is_never_offered_a_job_without_one(channel_site):
+    channel_site.submit()
+    wire = channel_site.connect(channel_site.runner(problem_types=(IMAGE_TYPE,)))
 
     assert wire.ask("ready", poll_timeout=1) == {"event": "no_job"}
 
 
 @pytest.mark.exhaustive
-def test_a_runner_that_knows_only_the_channel_gets_the_files_of_any_job_by_its_token(hall, wire):
-    hall.work = factories.work(package=factories.package(package()))
-    hall.submit(source=factories.stored_file(SUM.encode()))
+def test_a_runner_that_knows_only_the_channel_gets_the_files_of_any_job_by_its_token(channel_site, wire):
+    channel_site.work = factories.work(package=factories.package(package()))
+    channel_site.submit(source=factories.stored_file(SUM.encode()))
     told = wire.ask("ready")
 
     for sha256, content in ((told["claim"]["packageSha256"], package()), (told["claim"]["files"][0]["sha256"], SUM.encode())):
-        answer = ask(hall, told["oci_token"], "GET", f"/v2/{told['config']['project']}/blobs/sha256:{sha256}")
+        answer = ask(channel_site, told["oci_token"], "GET", f"/v2/{told['config']['project']}/blobs/sha256:{sha256}")
         assert answer.content == content
 
 
@@ -394,9 +396,9 @@ def test_an_author_makes_a_key_on_the_problems_page(page, author, problem):
 
 
 @pytest.mark.exhaustive
-def test_what_no_manifest_names_is_removed_after_a_day(hall, key, problem, clock):
-    kept = put(hall, key, problem, a_manifest(hall, key, problem)).headers["Docker-Content-Digest"]
-    push_blob(hall, key, problem, b"left behind")
+def test_what_no_manifest_names_is_removed_after_a_day(channel_site, key, problem, clock):
+    kept = put(channel_site, key, problem, a_manifest(channel_site, key, problem)).headers["Docker-Content-Digest"]
+    push_blob(channel_site, key, problem, b"left behind")
     clock.forward(hours=25)
 
     collect_unattached()
@@ -414,14 +416,14 @@ def test_a_name_that_no_file_system_takes_keeps_its_end():
 
 
 @pytest.mark.exhaustive
-def test_a_damaged_submission_never_enters_an_image(hall, key, problem):
-    assert put(hall, key, problem, a_manifest(hall, key, problem)).status_code == 201
-    work = factories.Work(problem, ProblemVersion.objects.filter(problem=problem)[0], hall.work.lane)
+def test_a_damaged_submission_never_enters_an_image(channel_site, key, problem):
+    assert put(channel_site, key, problem, a_manifest(channel_site, key, problem)).status_code == 201
+    work = factories.Work(problem, ProblemVersion.objects.filter(problem=problem)[0], channel_site.work.lane)
     source = factories.stored_file(f"echo {uuid4()}".encode())
     damaged, behind = factories.submission(work, source=source).job, factories.submission(work).job
     Path(default_storage.path(blob_name(source.sha256))).write_text("echo damaged")
 
-    told = hall.connect(hall.runner(problem_types=(IMAGE_TYPE,))).ask("ready")
+    told = channel_site.connect(channel_site.runner(problem_types=(IMAGE_TYPE,))).ask("ready")
 
     assert told["uuid"] == str(behind)
     assert (stored(damaged).state, stored(damaged).deliveries) == ("queued", 0)

@@ -19,16 +19,16 @@ FAILED = {"results": [{"exit_code": 3}], "error": "out of paper"}
 class Case:
     """A job in one stored state, and a connection that executes it."""
 
-    def __init__(self, hall, clock):
-        self.hall, self.clock = hall, clock
-        self.runner = hall.runner(name="box 1")
-        self.other = hall.runner(name="box 2")
+    def __init__(self, channel_site, clock):
+        self.channel_site, self.clock = channel_site, clock
+        self.runner = channel_site.runner(name="box 1")
+        self.other = channel_site.runner(name="box 2")
 
     def to(self, state, *, cap=5):
-        hall = self.hall
-        hall.work = factories.work(cap=1 if state == "lost" else cap)
-        self.wire = hall.connect(self.runner)
-        self.job = hall.claimed(self.wire) if state == "claimed" else hall.running(self.wire)
+        channel_site = self.channel_site
+        channel_site.work = factories.work(cap=1 if state == "lost" else cap)
+        self.wire = channel_site.connect(self.runner)
+        self.job = channel_site.claimed(self.wire) if state == "claimed" else channel_site.running(self.wire)
         self.token = stored(self.job).token
         getattr(self, f"_{state}", lambda: None)()
         return self
@@ -54,8 +54,8 @@ class Case:
 
     def _handed_on(self):
         self._requeued()
-        self.second = self.hall.connect(self.other)
-        self.hall.handed(self.second, self.job)
+        self.second = self.channel_site.connect(self.other)
+        self.channel_site.handed(self.second, self.job)
 
     def _failed(self):
         queue.fail(self.job, runner=self.runner, token=self.token, output=messages.document([]), error="earlier")
@@ -86,8 +86,8 @@ class Case:
 
 
 @pytest.fixture
-def case(hall, clock):
-    return Case(hall, clock)
+def case(channel_site, clock):
+    return Case(channel_site, clock)
 
 
 ACK = "ack"
@@ -143,7 +143,7 @@ TERMINAL = [cell for cell in CELLS if cell[1] in {"completed", "failed", "cancel
 @pytest.mark.parametrize(("state", "message", "answer", "left"), [*TERMINAL, ("claimed", "completed", ACK, "processed")])
 def test_every_terminal_message_in_every_state_on_another_connection(case, state, message, answer, left):
     case.to(state)
-    case.wire = case.hall.connect(case.runner)
+    case.wire = case.channel_site.connect(case.runner)
 
     assert case.ask(message) == {"event": "ack", "job": str(case.job)}
 
@@ -170,7 +170,7 @@ def test_what_comes_after_a_result_changes_nothing_of_it(case):
     case.ask("failed")
 
     assert stored(case.job).result.verdict == "Wrong answer"
-    assert b"Wrong answer" in (run_outputs.read(case.hall.work.problem.id, case.job) or b"")
+    assert b"Wrong answer" in (run_outputs.read(case.channel_site.work.problem.id, case.job) or b"")
 
 
 def test_a_second_outcome_does_not_replace_one_that_waits(case, clock):
@@ -201,7 +201,7 @@ def test_a_failure_is_told_in_the_runners_words(case):
     case.ask("failed")
 
     assert stored(case.job).reason == "out of paper"
-    assert run_outputs.read(case.hall.work.problem.id, case.job) == b'{"results":[{"exit_code":3}],"error":"out of paper"}'
+    assert run_outputs.read(case.channel_site.work.problem.id, case.job) == b'{"results":[{"exit_code":3}],"error":"out of paper"}'
 
 
 def test_a_failure_without_words_still_has_a_reason(case):
@@ -221,7 +221,7 @@ def test_a_long_error_is_whole_only_in_the_output(case):
 
     assert len(Outcome.objects.get(job=case.job).error) <= 4096
     assert len(stored(case.job).reason) <= 4096
-    assert error.encode() in run_outputs.read(case.hall.work.problem.id, case.job)
+    assert error.encode() in run_outputs.read(case.channel_site.work.problem.id, case.job)
 
 
 def test_what_was_deleted_stays_deleted_whatever_a_lost_runner_sends(case):
@@ -235,7 +235,7 @@ def test_what_was_deleted_stays_deleted_whatever_a_lost_runner_sends(case):
 
 def test_somebody_elses_job_is_acknowledged_and_left_alone(case):
     case.to("running")
-    stranger = case.hall.connect(case.other)
+    stranger = case.channel_site.connect(case.other)
 
     assert stranger.ask("completed", job=case.job, results=ACCEPTED) == {"event": "ack", "job": str(case.job)}
     assert stranger.ask("failed", job=case.job, **FAILED)["event"] == "ack"
@@ -245,7 +245,7 @@ def test_somebody_elses_job_is_acknowledged_and_left_alone(case):
 
 
 def test_a_job_nobody_knows_is_acknowledged(case):
-    wire = case.hall.connect(case.runner)
+    wire = case.channel_site.connect(case.runner)
     job = "00000000-0000-7000-8000-000000000000"
 
     assert wire.ask("canceled", job=job) == {"event": "ack", "job": job}
@@ -253,8 +253,8 @@ def test_a_job_nobody_knows_is_acknowledged(case):
 
 def test_a_second_delivery_to_the_same_runner_is_not_ended_by_the_first(case):
     case.to("requeued")
-    again = case.hall.connect(case.runner)
-    case.hall.handed(again, case.job)
+    again = case.channel_site.connect(case.runner)
+    case.channel_site.handed(again, case.job)
 
     case.ask("failed")
 
@@ -275,10 +275,10 @@ def test_a_late_result_is_dropped_once_another_runner_has_had_the_job(case, cloc
 
 def limited(case, *, cap=5, seconds=10):
     """A running job whose hard limit (its time and a minute's grace) comes before its lease runs out."""
-    case.hall.work = factories.work(cap=cap)
-    Problem.objects.filter(id=case.hall.work.problem.id).update(timeout_seconds=seconds)
-    case.wire = case.hall.connect(case.runner)
-    case.job = case.hall.running(case.wire)
+    case.channel_site.work = factories.work(cap=cap)
+    Problem.objects.filter(id=case.channel_site.work.problem.id).update(timeout_seconds=seconds)
+    case.wire = case.channel_site.connect(case.runner)
+    case.job = case.channel_site.running(case.wire)
     case.token = stored(case.job).token
     return case
 
@@ -362,10 +362,10 @@ def test_heartbeats_write_only_when_the_deadline_comes_near(case, clock):
 
 
 def test_who_never_says_that_the_run_began_is_not_waited_for_longer_than_for_a_run(case, clock):
-    case.hall.work = factories.work()
-    Problem.objects.filter(id=case.hall.work.problem.id).update(timeout_seconds=60)
-    case.wire = case.hall.connect(case.runner)
-    case.job = case.hall.claimed(case.wire)
+    case.channel_site.work = factories.work()
+    Problem.objects.filter(id=case.channel_site.work.problem.id).update(timeout_seconds=60)
+    case.wire = case.channel_site.connect(case.runner)
+    case.job = case.channel_site.claimed(case.wire)
     for _ in range(3):
         clock.forward(seconds=60)
         case.ask("heartbeat")
@@ -379,8 +379,8 @@ def test_a_lost_job_is_handed_out_again_until_its_problems_cap(case, clock):
     case.to("running", cap=2)
     clock.forward(seconds=LAPSED)
     queue.sweep()
-    second = case.hall.connect(case.other)
-    case.hall.handed(second, case.job)
+    second = case.channel_site.connect(case.other)
+    case.channel_site.handed(second, case.job)
     clock.forward(seconds=LAPSED)
     queue.sweep()
 

@@ -23,7 +23,7 @@ from runners.agent.sandbox import BoxSettings, open_box
 from tests import factories
 from tests.judging.channel.pushing import ask
 from tests.runners.agent.icpc import legacy, written
-from tests.support.channel import Hall, is_quiet, stored
+from tests.support.channel import ChannelSite, is_quiet, stored
 from tests.support.judging import zipped
 from tests.support.patience import until
 
@@ -46,7 +46,7 @@ def test_the_client_in_the_docs_judges_a_job(served, clock, tmp_path):
     program = tmp_path / "channel.py"
     program.write_text(printed_client())
     with ExitStack() as lines:
-        job = Hall(served, factories.work(), lines).submit()
+        job = ChannelSite(served, factories.work(), lines).submit()
         _, key = queue.add_channel_runner("box 1", problem_types=STANDARD_IO, tags=())
 
         done = subprocess.run([sys.executable, program, served.url("box-1"), key], capture_output=True, text=True, timeout=30, check=False)
@@ -66,20 +66,20 @@ def tools(tmp_path) -> Tools:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("problem_type", [factories.STANDARD_IO, "icpc@1"])
-def test_a_runner_that_knows_only_the_channel_judges_our_own_problem_types(hall, tools, tmp_path, problem_type):
+def test_a_runner_that_knows_only_the_channel_judges_our_own_problem_types(channel_site, tools, tmp_path, problem_type):
     """It fetches the package and the program with the token of the job, and prints the report."""
     icpc = zipped(written(tmp_path / "icpc", legacy()), tmp_path / "icpc.zip").read_bytes()
     content = {factories.STANDARD_IO: package("A"), "icpc@1": icpc}[problem_type]
-    hall.work = factories.work(problem_type=problem_type, package=factories.package(content))
+    channel_site.work = factories.work(problem_type=problem_type, package=factories.package(content))
     runner, key = queue.add_channel_runner("newcomer", problem_types=(problem_type,), tags=())
-    wire = hall.connect(runner, key=key)
+    wire = channel_site.connect(runner, key=key)
     for program, verdict in ((SUM[problem_type], "Accepted"), (b"print(-1)\n", "Wrong answer")):
-        job = hall.submit(source=factories.stored_file(program), props='{"language":"python3"}')
+        job = channel_site.submit(source=factories.stored_file(program), props='{"language":"python3"}')
         told = wire.ask("ready")
 
         def fetch(file, path, told=told):
             address = f"/v2/{told['config']['project']}/blobs/sha256:{file.sha256}"
-            path.write_bytes(ask(hall, told["oci_token"], "GET", address).raise_for_status().content)
+            path.write_bytes(ask(channel_site, told["oci_token"], "GET", address).raise_for_status().content)
 
         wire.ask("running")
         done = JobKinds(tools).do(HeldJob(Claim.read(told["claim"], granted_s=60), fetch), lambda: False)

@@ -22,7 +22,7 @@ from tests import factories
 from tests.support.channel import (
     ACCEPTED,
     OPERATOR,
-    Hall,
+    ChannelSite,
     at_once,
     frame,
     handshake,
@@ -53,10 +53,10 @@ def besieged(movable_clock, tmp_path_factory):
 
 
 @pytest.fixture
-def hall(besieged, clock):
+def channel_site(besieged, clock):
     """A hall on that server, which must not have had to write a traceback."""
     with ExitStack() as lines:
-        yield Hall(besieged, factories.work(), lines)
+        yield ChannelSite(besieged, factories.work(), lines)
     until(is_quiet)
     assert "Traceback" not in besieged.logged
 
@@ -85,7 +85,7 @@ HEADS = {
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(("sent", "status"), HEADS.values(), ids=HEADS)
-def test_an_odd_request_is_answered_and_the_line_is_closed(hall, besieged, sent, status):
+def test_an_odd_request_is_answered_and_the_line_is_closed(channel_site, besieged, sent, status):
     with socket.create_connection(("127.0.0.1", besieged.port), timeout=30) as line:
         line.sendall(sent)
         told = b""
@@ -96,12 +96,12 @@ def test_an_odd_request_is_answered_and_the_line_is_closed(hall, besieged, sent,
 
 
 @pytest.mark.exhaustive
-def test_connections_and_their_ends_write_nothing_into_the_log(hall, besieged):
+def test_connections_and_their_ends_write_nothing_into_the_log(channel_site, besieged):
     """Or anybody could fill the disk, in words of his own."""
-    runner = hall.runner()
+    runner = channel_site.runner()
     before = besieged.logged
     for bad in (frame(Opcode.TEXT, b"\xff\xfe") * 3, frame(Opcode.CONT, b"x"), b"\x81\x05hello", frame(Opcode.TEXT, b"no JSON")):
-        with handshake(hall, runner) as line:
+        with handshake(channel_site, runner) as line:
             line.sendall(bad)
             line.settimeout(10)
             assert line.recv(2)[0] == 0x88  # a close frame
@@ -113,10 +113,10 @@ def test_connections_and_their_ends_write_nothing_into_the_log(hall, besieged):
 
 
 @pytest.mark.exhaustive
-def test_pongs_that_nobody_takes_do_not_pile_up(hall, besieged):
+def test_pongs_that_nobody_takes_do_not_pile_up(channel_site, besieged):
     (worker,) = workers(besieged)
     before = memory(worker)
-    with handshake(hall, hall.runner()) as line:
+    with handshake(channel_site, channel_site.runner()) as line:
         line.settimeout(2)
         pings = frame(Opcode.PING, b"x" * 125) * 1000
         sent = 0
@@ -129,10 +129,10 @@ def test_pongs_that_nobody_takes_do_not_pile_up(hall, besieged):
 
 
 @pytest.mark.exhaustive
-def test_a_message_in_tiny_pieces_takes_no_more_than_its_length(hall, besieged):
+def test_a_message_in_tiny_pieces_takes_no_more_than_its_length(channel_site, besieged):
     (worker,) = workers(besieged)
-    runner = hall.runner()
-    with handshake(hall, runner) as line:
+    runner = channel_site.runner()
+    with handshake(channel_site, runner) as line:
         line.sendall(frame(Opcode.TEXT, b"[", fin=False))
         pieces = frame(Opcode.CONT, b"  ", fin=False) * 10_000
         line.sendall(pieces * 5)
@@ -175,10 +175,10 @@ def test_half_a_character_is_told_from_a_whole_one_and_from_a_backslash():
 
 
 @pytest.mark.exhaustive
-def test_a_thousand_messages_at_once_are_answered_one_by_one_while_others_are_served(hall):
-    bystander = hall.connect(hall.runner())
-    hall.running(bystander)
-    hasty = hall.connect(hall.runner())
+def test_a_thousand_messages_at_once_are_answered_one_by_one_while_others_are_served(channel_site):
+    bystander = channel_site.connect(channel_site.runner())
+    channel_site.running(bystander)
+    hasty = channel_site.connect(channel_site.runner())
     unknown = [uuid4() for _ in range(1000)]
 
     for one in unknown:
@@ -192,9 +192,9 @@ def test_a_thousand_messages_at_once_are_answered_one_by_one_while_others_are_se
 @pytest.mark.exhaustive
 def test_a_message_that_waits_when_the_server_is_stopped_is_kept_and_acknowledged(movable_clock, clock):
     with serving() as site, ExitStack() as lines:
-        hall = Hall(site, factories.work(), lines)
-        wire = hall.connect(hall.runner())
-        job = hall.running(wire)
+        channel_site = ChannelSite(site, factories.work(), lines)
+        wire = channel_site.connect(channel_site.runner())
+        job = channel_site.running(wire)
         with transaction.atomic():
             list(Thread.objects.select_for_update(no_key=True).filter(jobs=job))
             wire.say("completed", job=job, results=ACCEPTED)
@@ -217,12 +217,12 @@ def listens(site) -> bool:
 @pytest.mark.exhaustive
 def test_who_connects_while_the_server_is_stopped_is_sent_away_and_not_told_of_an_error(movable_clock, clock):
     with serving() as site, ExitStack() as lines:
-        hall = Hall(site, factories.work(), lines)
-        runner = hall.runner()
+        channel_site = ChannelSite(site, factories.work(), lines)
+        runner = channel_site.runner()
         with socket.create_connection(("127.0.0.1", site.port), timeout=30) as line:
             with transaction.atomic():
                 list(ChannelKey.objects.select_for_update().filter(runner=runner))
-                line.sendall(opening(hall, runner))
+                line.sendall(opening(channel_site, runner))
                 until_waiting(1)
                 site.process.send_signal(signal.SIGTERM)
                 until(lambda: not listens(site))
@@ -237,8 +237,8 @@ def test_who_connects_while_the_server_is_stopped_is_sent_away_and_not_told_of_a
 @pytest.mark.exhaustive
 def test_a_client_that_takes_nothing_does_not_keep_a_stopping_server(movable_clock, clock, tmp_path):
     with serving(log=tmp_path / "log") as site, ExitStack() as lines:
-        hall = Hall(site, factories.work(), lines)
-        with handshake(hall, hall.runner()) as line:
+        channel_site = ChannelSite(site, factories.work(), lines)
+        with handshake(channel_site, channel_site.runner()) as line:
             line.settimeout(2)
             with suppress(TimeoutError):
                 while True:
@@ -250,10 +250,10 @@ def test_a_client_that_takes_nothing_does_not_keep_a_stopping_server(movable_clo
 
 
 @pytest.mark.exhaustive
-def test_a_message_whose_database_session_is_ended_is_not_acknowledged_and_is_taken_again(hall):
-    runner = hall.runner()
-    wire = hall.connect(runner)
-    job = hall.running(wire)
+def test_a_message_whose_database_session_is_ended_is_not_acknowledged_and_is_taken_again(channel_site):
+    runner = channel_site.runner()
+    wire = channel_site.connect(runner)
+    job = channel_site.running(wire)
     with transaction.atomic():
         list(Thread.objects.select_for_update(no_key=True).filter(jobs=job))
         wire.say("completed", job=job, results=ACCEPTED)
@@ -265,7 +265,7 @@ def test_a_message_whose_database_session_is_ended_is_not_acknowledged_and_is_ta
 
     assert wire.closed() == (1013, '"try_again"')
     assert stored(job).outcome is None
-    again = hall.connect(runner)
+    again = channel_site.connect(runner)
     assert again.ask("completed", job=job, results=ACCEPTED) == {"event": "ack", "job": str(job)}
     until(lambda: stored(job).state == "completed")
     assert Outcome.objects.filter(job=job).count() == 1
@@ -273,11 +273,11 @@ def test_a_message_whose_database_session_is_ended_is_not_acknowledged_and_is_ta
 
 def test_an_output_that_cannot_be_kept_is_not_acknowledged_and_is_taken_again(served, clock):
     with ExitStack() as lines:
-        hall = Hall(served, factories.work(), lines)
-        runner = hall.runner()
-        wire = hall.connect(runner)
-        job = hall.running(wire)
-        place = local_path(str(hall.work.problem.id))
+        channel_site = ChannelSite(served, factories.work(), lines)
+        runner = channel_site.runner()
+        wire = channel_site.connect(runner)
+        job = channel_site.running(wire)
+        place = local_path(str(channel_site.work.problem.id))
         assert place is not None
         place.write_bytes(b"in the way of the folder")
 
@@ -285,7 +285,7 @@ def test_an_output_that_cannot_be_kept_is_not_acknowledged_and_is_taken_again(se
             wire.say(event, job=job, results=ACCEPTED, **more)
             assert wire.closed() == (1013, '"try_again"')
             assert stored(job).state == "running"
-            wire = hall.connect(runner)
+            wire = channel_site.connect(runner)
 
         place.unlink()
         assert wire.ask("completed", job=job, results=ACCEPTED) == {"event": "ack", "job": str(job)}
@@ -294,9 +294,9 @@ def test_an_output_that_cannot_be_kept_is_not_acknowledged_and_is_taken_again(se
 
 
 @pytest.mark.exhaustive
-def test_a_result_before_the_replacement_of_its_key_counts(hall):
-    wire = hall.connect(runner := hall.runner())
-    job = hall.running(wire)
+def test_a_result_before_the_replacement_of_its_key_counts(channel_site):
+    wire = channel_site.connect(runner := channel_site.runner())
+    job = channel_site.running(wire)
 
     at_once(job, lambda: wire.say("completed", job=job, results=ACCEPTED), lambda: queue.replace_channel_key(runner, by=OPERATOR))
 
@@ -306,25 +306,25 @@ def test_a_result_before_the_replacement_of_its_key_counts(hall):
 
 
 @pytest.mark.exhaustive
-def test_of_two_connections_under_one_key_each_counts_as_one_and_one_job_is_handed_to_one(hall):
-    runner = hall.runner()
-    wires = [hall.connect(runner) for _ in range(2)]
+def test_of_two_connections_under_one_key_each_counts_as_one_and_one_job_is_handed_to_one(channel_site):
+    runner = channel_site.runner()
+    wires = [channel_site.connect(runner) for _ in range(2)]
     for wire in wires:
         wire.say("ready", poll_timeout=60)
         assert wire.is_silent()
 
-    job = hall.submit()
+    job = channel_site.submit()
     until(lambda: stored(job).heard)
-    next_job = hall.submit()
+    next_job = channel_site.submit()
 
     assert {wire.hear()["uuid"] for wire in wires} == {str(job), str(next_job)}
     assert stored(job).fence == 1
 
 
 @pytest.mark.exhaustive
-def test_the_older_of_two_connections_still_shows_its_runner_connected(hall, clock):
-    runner = hall.runner()
-    older, newer = hall.connect(runner), hall.connect(runner)
+def test_the_older_of_two_connections_still_shows_its_runner_connected(channel_site, clock):
+    runner = channel_site.runner()
+    older, newer = channel_site.connect(runner), channel_site.connect(runner)
     newer.close()
     until(lambda: Runner.objects.get(id=runner).transport == Transport.NONE)
 
@@ -336,17 +336,17 @@ def test_the_older_of_two_connections_still_shows_its_runner_connected(hall, clo
 
 
 @pytest.mark.exhaustive
-def test_a_storm_of_connections_leaves_nothing_behind(hall, besieged):
-    runner = hall.runner()
-    job = hall.running(hall.connect(runner))
+def test_a_storm_of_connections_leaves_nothing_behind(channel_site, besieged):
+    runner = channel_site.runner()
+    job = channel_site.running(channel_site.connect(runner))
     before = lines_at(besieged.port)
 
     for _ in range(100):
-        with handshake(hall, runner) as line:
+        with handshake(channel_site, runner) as line:
             line.sendall(frame(Opcode.TEXT, b'{"event": "heartbeat"}'))
 
     until(lambda: lines_at(besieged.port) <= before)
-    assert hall.connect(runner).ask("heartbeat") == {"event": "ack"}
+    assert channel_site.connect(runner).ask("heartbeat") == {"event": "ack"}
     assert (stored(job).state, stored(job).fence) == ("running", 1)
 
 
@@ -363,9 +363,9 @@ FAREWELLS = {
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("farewell", FAREWELLS.values(), ids=FAREWELLS)
-def test_a_farewell_of_any_kind_ends_a_poll_and_leaves_nothing(hall, besieged, farewell):
+def test_a_farewell_of_any_kind_ends_a_poll_and_leaves_nothing(channel_site, besieged, farewell):
     before = besieged.logged
-    with handshake(hall, hall.runner()) as line:
+    with handshake(channel_site, channel_site.runner()) as line:
         line.settimeout(30)
         line.sendall(frame(Opcode.TEXT, b'{"event": "ready", "poll_timeout": 60}') + farewell + b"garbage" * 100)
         told = line.recv(1000)
@@ -379,9 +379,9 @@ def test_a_farewell_of_any_kind_ends_a_poll_and_leaves_nothing(hall, besieged, f
 
 
 @pytest.mark.exhaustive
-def test_a_line_that_is_closed_on_one_side_is_taken_for_a_hang_up_and_loses_no_work(hall, besieged):
-    job = hall.submit()
-    with handshake(hall, hall.runner()) as line:
+def test_a_line_that_is_closed_on_one_side_is_taken_for_a_hang_up_and_loses_no_work(channel_site, besieged):
+    job = channel_site.submit()
+    with handshake(channel_site, channel_site.runner()) as line:
         line.settimeout(30)
         line.sendall(frame(Opcode.TEXT, b'{"event": "ready", "poll_timeout": 60}'))
         line.shutdown(socket.SHUT_WR)
@@ -390,13 +390,13 @@ def test_a_line_that_is_closed_on_one_side_is_taken_for_a_hang_up_and_loses_no_w
 
     until(lambda: stored(job).state == "queued" or stored(job).heard)
     if stored(job).state == "queued":
-        assert hall.connect(hall.runner()).ask("ready")["uuid"] == str(job)
+        assert channel_site.connect(channel_site.runner()).ask("ready")["uuid"] == str(job)
 
 
 @pytest.mark.exhaustive
-def test_numbers_and_names_that_are_none_change_nothing(hall):
-    wire = hall.connect(hall.runner())
-    job = hall.running(wire)
+def test_numbers_and_names_that_are_none_change_nothing(channel_site):
+    wire = channel_site.connect(channel_site.runner())
+    job = channel_site.running(wire)
     results = json.dumps(ACCEPTED)
     for bad in (
         '{"event": "heartbeat", "x": NaN}',
@@ -414,9 +414,9 @@ def test_numbers_and_names_that_are_none_change_nothing(hall):
 
 
 @pytest.mark.exhaustive
-def test_what_a_run_says_may_hold_any_character(hall):
-    wire = hall.connect(hall.runner())
-    job = hall.running(wire)
+def test_what_a_run_says_may_hold_any_character(channel_site):
+    wire = channel_site.connect(channel_site.runner())
+    job = channel_site.running(wire)
 
     told = wire.ask("failed", job=job, results=[{"exit_code": 0, "output": {"\x00": "\x00\ud800"}}], error="\x00\ud800 out of paper")
 
@@ -425,9 +425,9 @@ def test_what_a_run_says_may_hold_any_character(hall):
 
 
 @pytest.mark.exhaustive
-def test_a_machine_of_odd_names_is_kept_as_it_can_be(hall):
-    runner = hall.runner()
-    wire = hall.connect(runner)
+def test_a_machine_of_odd_names_is_kept_as_it_can_be(channel_site):
+    runner = channel_site.runner()
+    wire = channel_site.connect(runner)
 
     with suppress(ConnectionClosed):
         wire.ask("ready", poll_timeout=1, runner={"os": "\x00" * 50, "arch": "\ud83d" * 50, "version": "9" * 500, "checksum": "x" * 500})

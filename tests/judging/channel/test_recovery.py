@@ -22,7 +22,7 @@ from judging.rules.run_output import Iteration
 from runners import channel_keys
 from runners.models import Runner
 from tests import factories
-from tests.support.channel import ACCEPTED, OPERATOR, Hall, at_once, claimed_by, is_quiet, outcome_of, serving, stored
+from tests.support.channel import ACCEPTED, OPERATOR, ChannelSite, at_once, claimed_by, is_quiet, outcome_of, serving, stored
 from tests.support.ledger import equal
 from tests.support.locks import until_waiting
 from tests.support.patience import until
@@ -44,21 +44,21 @@ def impatient(movable_clock):
 def hasty(impatient, clock):
     """A hall on the impatient server."""
     with ExitStack() as lines:
-        yield Hall(impatient, factories.work(), lines)
+        yield ChannelSite(impatient, factories.work(), lines)
     until(is_quiet)
 
 
-def reconnected(hall, runner, wire):
+def reconnected(channel_site, runner, wire):
     wire.drop()
-    return hall.connect(runner)
+    return channel_site.connect(runner)
 
 
 @pytest.mark.parametrize("sign", ["heartbeat", "running"])
-def test_a_cut_run_goes_on_over_the_next_connection(hall, runner, sign):
-    job = hall.running(hall.connect(runner))
+def test_a_cut_run_goes_on_over_the_next_connection(channel_site, runner, sign):
+    job = channel_site.running(channel_site.connect(runner))
     started = stored(job).started_at
 
-    wire = reconnected(hall, runner, hall.connect(runner))
+    wire = reconnected(channel_site, runner, channel_site.connect(runner))
 
     assert wire.ask(sign) == {"event": "ack"}
     assert stored(job).started_at == started
@@ -67,41 +67,41 @@ def test_a_cut_run_goes_on_over_the_next_connection(hall, runner, sign):
 
 
 @pytest.mark.parametrize(("sign", "begins"), [("running", True), ("heartbeat", False)])
-def test_a_run_that_had_not_begun_begins_on_the_next_connection_when_it_says_so(hall, runner, sign, begins):
-    first = hall.connect(runner)
-    job = hall.claimed(first)
+def test_a_run_that_had_not_begun_begins_on_the_next_connection_when_it_says_so(channel_site, runner, sign, begins):
+    first = channel_site.connect(runner)
+    job = channel_site.claimed(first)
 
-    wire = reconnected(hall, runner, first)
+    wire = reconnected(channel_site, runner, first)
 
     assert wire.ask(sign) == {"event": "ack"}
     assert (stored(job).started_at is not None) == begins
 
 
-def test_a_run_that_goes_on_over_the_next_connection_has_a_whole_lease_at_once(hall, runner, wire):
-    job = hall.running(wire)
+def test_a_run_that_goes_on_over_the_next_connection_has_a_whole_lease_at_once(channel_site, runner, wire):
+    job = channel_site.running(wire)
     deadline = stored(job).lease_until
 
-    reconnected(hall, runner, wire).ask("heartbeat")
+    reconnected(channel_site, runner, wire).ask("heartbeat")
 
     assert stored(job).lease_until > deadline
 
 
-def test_a_run_that_passed_its_limit_while_the_line_was_down_is_not_resumed(hall, runner, wire, clock):
+def test_a_run_that_passed_its_limit_while_the_line_was_down_is_not_resumed(channel_site, runner, wire, clock):
     Problem.objects.update(timeout_seconds=10)
-    job = hall.running(wire)
-    wire = reconnected(hall, runner, wire)
+    job = channel_site.running(wire)
+    wire = reconnected(channel_site, runner, wire)
     clock.forward(seconds=72)
 
     assert wire.ask("heartbeat") == {"event": "cancel"}
     assert stored(job).state == "cancelled"
 
 
-def test_only_the_runners_own_unfinished_run_is_resumed(hall, runner, wire):
-    finished, job, _ = (hall.submit() for _ in range(3))
+def test_only_the_runners_own_unfinished_run_is_resumed(channel_site, runner, wire):
+    finished, job, _ = (channel_site.submit() for _ in range(3))
     claimed_by(runner)
     outcome_of(finished, runner, OUTPUT)
     claimed_by(runner)
-    claimed_by(hall.runner())
+    claimed_by(channel_site.runner())
 
     assert wire.ask("running") == {"event": "ack"}
     assert stored(job).started_at is not None
@@ -135,9 +135,9 @@ def cancelled_while_it_gave_way(runner):
     ],
     ids=["the last run", "an earlier run", "before a job over REST", "during a job over REST"],
 )
-def test_a_new_connection_is_told_to_stop_only_if_the_last_run_was_taken(hall, runner, wire, past, answer):
-    hall.submit()
-    hall.submit()
+def test_a_new_connection_is_told_to_stop_only_if_the_last_run_was_taken(channel_site, runner, wire, past, answer):
+    channel_site.submit()
+    channel_site.submit()
     for step in past:
         step(runner)
 
@@ -147,9 +147,9 @@ def test_a_new_connection_is_told_to_stop_only_if_the_last_run_was_taken(hall, r
     assert wire.ask("canceled", job=uuid4())["event"] == answer
 
 
-def test_the_older_connection_of_a_run_is_closed_when_it_goes_on_elsewhere(hall, runner):
-    first, second = hall.connect(runner), hall.connect(runner)
-    hall.running(first)
+def test_the_older_connection_of_a_run_is_closed_when_it_goes_on_elsewhere(channel_site, runner):
+    first, second = channel_site.connect(runner), channel_site.connect(runner)
+    channel_site.running(first)
 
     assert second.ask("heartbeat") == {"event": "ack"}
 
@@ -157,18 +157,18 @@ def test_the_older_connection_of_a_run_is_closed_when_it_goes_on_elsewhere(hall,
     assert second.ask("heartbeat") == {"event": "ack"}
 
 
-def test_nothing_is_resumed_while_two_runs_are_held(hall, runner):
-    first, second, third = (hall.connect(runner) for _ in range(3))
-    hall.running(first)
-    hall.running(second)
+def test_nothing_is_resumed_while_two_runs_are_held(channel_site, runner):
+    first, second, third = (channel_site.connect(runner) for _ in range(3))
+    channel_site.running(first)
+    channel_site.running(second)
 
     third.say("heartbeat")
 
     assert third.is_silent()
 
 
-def test_a_job_claimed_over_rest_is_not_resumed_on_the_channel(hall, runner, wire):
-    hall.submit()
+def test_a_job_claimed_over_rest_is_not_resumed_on_the_channel(channel_site, runner, wire):
+    channel_site.submit()
     queue.claim(runner)
 
     wire.say("heartbeat")
@@ -177,42 +177,42 @@ def test_a_job_claimed_over_rest_is_not_resumed_on_the_channel(hall, runner, wir
 
 
 @pytest.mark.parametrize("sign", ["heartbeat", "running"])
-def test_a_job_cancelled_while_the_line_was_down_is_told_to_the_first_sign_of_life(hall, runner, sign):
-    first = hall.connect(runner)
-    job = hall.running(first)
+def test_a_job_cancelled_while_the_line_was_down_is_told_to_the_first_sign_of_life(channel_site, runner, sign):
+    first = channel_site.connect(runner)
+    job = channel_site.running(first)
     first.drop()
     queue.cancel(job, by=OPERATOR, reason="a wrong problem")
 
-    wire = hall.connect(runner)
+    wire = channel_site.connect(runner)
 
     assert wire.ask(sign) == {"event": "cancel"}
     wire.say(sign)
     assert wire.is_silent()
 
 
-def test_a_job_requeued_while_the_line_was_down_is_told_too(hall, runner, clock):
-    first = hall.connect(runner)
-    job = hall.running(first)
+def test_a_job_requeued_while_the_line_was_down_is_told_too(channel_site, runner, clock):
+    first = channel_site.connect(runner)
+    job = channel_site.running(first)
     first.drop()
     clock.forward(seconds=LAPSED)
     queue.sweep()
     assert stored(job).state == "queued"
 
-    assert hall.connect(runner).ask("heartbeat") == {"event": "cancel"}
+    assert channel_site.connect(runner).ask("heartbeat") == {"event": "cancel"}
 
 
-def test_a_result_whose_ack_was_lost_is_sent_again_before_the_next_job(hall, runner):
-    first = hall.connect(runner)
-    job = hall.running(first)
+def test_a_result_whose_ack_was_lost_is_sent_again_before_the_next_job(channel_site, runner):
+    first = channel_site.connect(runner)
+    job = channel_site.running(first)
     first.say("completed", job=job, results=ACCEPTED)
     first.drop()
     until(lambda: stored(job).state == "completed")
 
-    wire = hall.connect(runner)
+    wire = channel_site.connect(runner)
 
     assert wire.ask("completed", job=job, results=ACCEPTED) == {"event": "ack", "job": str(job)}
     assert Outcome.objects.filter(job=job).count() == 1
-    hall.running(wire)
+    channel_site.running(wire)
 
 
 def test_a_silent_runner_loses_its_job_and_its_connection(hasty):
@@ -260,9 +260,9 @@ def test_a_silent_runner_over_its_limit_is_cancelled(hasty, clock, finder):
     equal()
 
 
-def test_a_result_counts_that_could_not_be_delivered_until_after_the_limit(hall, runner, wire, clock):
-    job = hall.running(wire)
-    wire = reconnected(hall, runner, wire)
+def test_a_result_counts_that_could_not_be_delivered_until_after_the_limit(channel_site, runner, wire, clock):
+    job = channel_site.running(wire)
+    wire = reconnected(channel_site, runner, wire)
     clock.forward(seconds=OVER_LIMIT)
     queue.sweep()
 
@@ -282,9 +282,9 @@ def test_a_silent_runner_keeps_its_job_until_the_deadline_in_the_frame(hasty):
 
 
 @pytest.mark.parametrize(("timeout", "seconds"), [(3600, 90), (5, 65)])
-def test_the_deadline_in_the_frame_is_the_heartbeat_timeout_or_an_earlier_hard_limit(hall, wire, timeout, seconds):
+def test_the_deadline_in_the_frame_is_the_heartbeat_timeout_or_an_earlier_hard_limit(channel_site, wire, timeout, seconds):
     Problem.objects.update(timeout_seconds=timeout)
-    job = hall.claimed(wire)
+    job = channel_site.claimed(wire)
 
     told = datetime.fromisoformat(wire.seen[0]["claim"]["leaseExpiresAt"])
 
@@ -336,9 +336,9 @@ def test_the_silence_of_an_older_connection_means_nothing_while_a_newer_one_spea
     assert (stored(job).state, stored(job).fence) == ("running", 1)
 
 
-def test_a_cut_run_that_nobody_takes_up_ends_with_its_lease(hall, runner, clock):
-    wire = hall.connect(runner)
-    job = hall.running(wire)
+def test_a_cut_run_that_nobody_takes_up_ends_with_its_lease(channel_site, runner, clock):
+    wire = channel_site.connect(runner)
+    job = channel_site.running(wire)
     wire.drop()
     queue.sweep()
     assert stored(job).state == "running"
@@ -351,9 +351,9 @@ def test_a_cut_run_that_nobody_takes_up_ends_with_its_lease(hall, runner, clock)
 
 def test_at_its_end_the_server_says_that_it_goes_and_held_jobs_keep_their_lease(movable_clock, clock):
     with serving() as site, ExitStack() as lines:
-        hall = Hall(site, factories.work(), lines)
-        executing, polling, idle = (hall.connect(hall.runner()) for _ in range(3))
-        job = hall.running(executing)
+        channel_site = ChannelSite(site, factories.work(), lines)
+        executing, polling, idle = (channel_site.connect(channel_site.runner()) for _ in range(3))
+        job = channel_site.running(executing)
         polling.say("ready", poll_timeout=60)
         assert polling.is_silent(0.2)
 
@@ -366,12 +366,12 @@ def test_at_its_end_the_server_says_that_it_goes_and_held_jobs_keep_their_lease(
 
 def test_a_run_survives_the_death_of_its_server(movable_clock, clock):
     with serving() as site, ExitStack() as lines:
-        hall = Hall(site, factories.work(), lines)
-        runner = hall.runner()
-        job = hall.running(hall.connect(runner))
+        channel_site = ChannelSite(site, factories.work(), lines)
+        runner = channel_site.runner()
+        job = channel_site.running(channel_site.connect(runner))
         site.kill()
     with serving() as site, ExitStack() as lines:
-        again = Hall(site, hall.work, lines, keys=hall.keys)
+        again = ChannelSite(site, channel_site.work, lines, keys=channel_site.keys)
         wire = again.connect(runner)
 
         assert wire.ask("heartbeat") == {"event": "ack"}
@@ -380,8 +380,8 @@ def test_a_run_survives_the_death_of_its_server(movable_clock, clock):
     assert stored(job).state == "completed"
 
 
-def test_the_sweep_processes_what_was_stored_and_not_processed(hall, runner, clock):
-    job = hall.running(hall.connect(runner))
+def test_the_sweep_processes_what_was_stored_and_not_processed(channel_site, runner, clock):
+    job = channel_site.running(channel_site.connect(runner))
     queue.finish(job, runner=runner, token=None, output=OUTPUT)
     queue.sweep()
     assert stored(job).outcome is not None
@@ -393,18 +393,18 @@ def test_the_sweep_processes_what_was_stored_and_not_processed(hall, runner, clo
     assert (stored(job).state, stored(job).result.verdict) == ("completed", "Accepted")
 
 
-def test_an_outcome_whose_document_is_gone_fails_its_job(hall, runner):
-    job = hall.running(hall.connect(runner))
+def test_an_outcome_whose_document_is_gone_fails_its_job(channel_site, runner):
+    job = channel_site.running(channel_site.connect(runner))
     outcome = outcome_of(job, runner, b'{"results":[]}')
-    run_outputs.remove(hall.work.problem.id, job)
+    run_outputs.remove(channel_site.work.problem.id, job)
 
     queue.process(outcome)
 
     assert (stored(job).state, stored(job).reason) == ("failed", "the output makes no result: the output document is gone")
 
 
-def test_cancel_before_completed_drops_the_outcome(hall, wire):
-    job = hall.running(wire)
+def test_cancel_before_completed_drops_the_outcome(channel_site, wire):
+    job = channel_site.running(wire)
 
     _, told = at_once(
         job,
@@ -416,8 +416,8 @@ def test_cancel_before_completed_drops_the_outcome(hall, wire):
     assert stored(job).state == "cancelled"
 
 
-def test_completed_before_cancel_keeps_the_outcome(hall, wire):
-    job = hall.running(wire)
+def test_completed_before_cancel_keeps_the_outcome(channel_site, wire):
+    job = channel_site.running(wire)
 
     told, refused = at_once(
         job,
@@ -430,11 +430,11 @@ def test_completed_before_cancel_keeps_the_outcome(hall, wire):
     until(lambda: stored(job).state == "completed")
 
 
-def test_the_end_of_a_lease_before_completed_is_overridden_whatever_the_cap(hall, runner, clock):
+def test_the_end_of_a_lease_before_completed_is_overridden_whatever_the_cap(channel_site, runner, clock):
     for cap in (1, 5):
-        hall.work = factories.work(cap=cap)
-        wire = hall.connect(runner)
-        job = hall.running(wire)
+        channel_site.work = factories.work(cap=cap)
+        wire = channel_site.connect(runner)
+        job = channel_site.running(wire)
         clock.forward(seconds=LAPSED)
 
         token = stored(job).token
@@ -446,8 +446,8 @@ def test_the_end_of_a_lease_before_completed_is_overridden_whatever_the_cap(hall
         until(lambda job=job: stored(job).state == "completed")
 
 
-def test_completed_before_the_end_of_a_lease_is_kept(hall, wire, clock):
-    job = hall.running(wire)
+def test_completed_before_the_end_of_a_lease_is_kept(channel_site, wire, clock):
+    job = channel_site.running(wire)
     clock.forward(seconds=LAPSED)
 
     wire.ask("completed", job=job, results=ACCEPTED)
@@ -458,56 +458,56 @@ def test_completed_before_the_end_of_a_lease_is_kept(hall, wire, clock):
     assert stored(job).fence == 1
 
 
-def test_two_polls_and_one_job(hall):
-    wires = [hall.connect(hall.runner()) for _ in range(2)]
+def test_two_polls_and_one_job(channel_site):
+    wires = [channel_site.connect(channel_site.runner()) for _ in range(2)]
     for wire in wires:
         wire.say("ready", poll_timeout=60)
         assert wire.is_silent()
 
-    job = hall.submit()
+    job = channel_site.submit()
     until(lambda: stored(job).heard)
-    next_job = hall.submit()
+    next_job = channel_site.submit()
 
     assert {wire.hear()["uuid"] for wire in wires} == {str(job), str(next_job)}
     assert stored(job).fence == 1
 
 
-def test_a_runner_that_hangs_up_while_its_claim_is_under_way_leaves_the_job_to_the_next(hall, runner):
+def test_a_runner_that_hangs_up_while_its_claim_is_under_way_leaves_the_job_to_the_next(channel_site, runner):
     """The delivery is undone when the line is known to be broken, and lapses unheard otherwise: never lost."""
-    wire = hall.connect(runner)
+    wire = channel_site.connect(runner)
     wire.say("ready", poll_timeout=60)
     assert wire.is_silent(0.2)
     wire.drop()
-    other = hall.connect(hall.runner())  # the server has noticed by then
+    other = channel_site.connect(channel_site.runner())  # the server has noticed by then
 
-    job = hall.submit()
+    job = channel_site.submit()
 
     assert other.ask("ready")["uuid"] == str(job)
     assert stored(job).deliveries == 1
 
 
-def test_a_claim_of_a_runner_that_has_hung_up_is_undone(hall, runner):
+def test_a_claim_of_a_runner_that_has_hung_up_is_undone(channel_site, runner):
     """Forced: the claim waits for the runner's row until the line is down."""
-    job = hall.submit()
-    wire, other = hall.connect(runner), hall.runner()
+    job = channel_site.submit()
+    wire, other = channel_site.connect(runner), channel_site.runner()
     with transaction.atomic():
         Runner.objects.select_for_update().get(id=runner)
         wire.say("ready", poll_timeout=60)
         until_waiting(1)
         wire.drop()
-        hall.connect(other)  # the server has noticed by then
+        channel_site.connect(other)  # the server has noticed by then
 
     until(lambda: stored(job).fence == 1 and stored(job).state == "queued")
     assert (stored(job).deliveries, stored(job).refunds) == (0, 1)
 
 
-def test_a_job_whose_files_are_away_is_given_back_three_times_and_then_left_to_its_lease(hall, runner, monkeypatch):
+def test_a_job_whose_files_are_away_is_given_back_three_times_and_then_left_to_its_lease(channel_site, runner, monkeypatch):
     def without_storage(job, *, registry):
         raise StorageUnavailable
 
     monkeypatch.setattr("judging.channel.database.job_frame", without_storage)
-    job = hall.submit()
-    caller = channel_keys.caller(hall.keys[runner], str(runner))
+    job = channel_site.submit()
+    caller = channel_keys.caller(channel_site.keys[runner], str(runner))
     states = []
 
     with ThreadPoolExecutor(1) as pool:
@@ -520,10 +520,10 @@ def test_a_job_whose_files_are_away_is_given_back_three_times_and_then_left_to_i
     assert states == ["queued", "queued", "queued", "running"]
 
 
-def test_a_problem_that_never_tries_again_fails_at_the_first_loss(hall, runner, clock):
-    Problem.objects.filter(id=hall.work.problem.id).update(max_deliveries=1)
-    wire = hall.connect(runner)
-    job = hall.running(wire)
+def test_a_problem_that_never_tries_again_fails_at_the_first_loss(channel_site, runner, clock):
+    Problem.objects.filter(id=channel_site.work.problem.id).update(max_deliveries=1)
+    wire = channel_site.connect(runner)
+    job = channel_site.running(wire)
     clock.forward(seconds=LAPSED)
 
     queue.sweep()
@@ -536,12 +536,12 @@ def test_another_release_is_offered_once_a_connection_and_ends_nothing(movable_c
     release = {"version": "2.0.0", "url": "https://judge.example/runner", "checksum": "ab" * 32}
     old = {"os": "linux", "arch": "x86_64", "version": "1.0.0"}
     with serving(ASSIZE_RUNNER_RELEASES=json.dumps({"x86_64": release})) as site, ExitStack() as lines:
-        hall = Hall(site, factories.work(), lines)
-        runner = hall.runner()
-        wire = hall.connect(runner)
+        channel_site = ChannelSite(site, factories.work(), lines)
+        runner = channel_site.runner()
+        wire = channel_site.connect(runner)
 
         assert wire.ask("ready", runner=old) == {"event": "update", **release}
-        job = hall.submit()
+        job = channel_site.submit()
         assert wire.ask("ready", runner=old)["uuid"] == str(job)
         wire.ask("failed", job=job, results=[], error="to be free")
         for machine in (
@@ -550,5 +550,5 @@ def test_another_release_is_offered_once_a_connection_and_ends_nothing(movable_c
             old | {"os": "windows"},
             old | {"channel": "canary"},
         ):
-            assert hall.connect(runner).ask("ready", runner=machine, poll_timeout=1) == {"event": "no_job"}
-        assert hall.connect(runner).ask("ready", runner=old | {"channel": "stable"})["event"] == "update"
+            assert channel_site.connect(runner).ask("ready", runner=machine, poll_timeout=1) == {"event": "no_job"}
+        assert channel_site.connect(runner).ask("ready", runner=old | {"channel": "stable"})["event"] == "update"

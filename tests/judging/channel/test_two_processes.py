@@ -9,7 +9,7 @@ import pytest
 from judging import queue
 from judging.models import Outcome
 from tests import factories
-from tests.support.channel import ACCEPTED, OPERATOR, Hall, is_quiet, lines_at, serving, sockets, stored, workers
+from tests.support.channel import ACCEPTED, OPERATOR, ChannelSite, is_quiet, lines_at, serving, sockets, stored, workers
 from tests.support.patience import until
 
 
@@ -24,8 +24,8 @@ def elsewhere(movable_clock):
 def halls(served, elsewhere, clock):
     """The same hall behind both servers."""
     with ExitStack() as lines:
-        here = Hall(served, factories.work(), lines)
-        yield here, Hall(elsewhere, here.work, lines, keys=here.keys)
+        here = ChannelSite(served, factories.work(), lines)
+        yield here, ChannelSite(elsewhere, here.work, lines, keys=here.keys)
     until(is_quiet)
 
 
@@ -92,8 +92,8 @@ def test_the_older_connection_is_closed_by_a_process_that_only_hears_of_the_newe
 def test_work_and_the_end_of_a_key_are_told_to_a_poll_in_whichever_process(halls):
     here, there = halls
     polls = {}
-    for hall, kind in ((here, "here@1"), (there, "there@1")):
-        polls[kind] = hall.connect(hall.runner(problem_types=(kind,)))
+    for channel_site, kind in ((here, "here@1"), (there, "there@1")):
+        polls[kind] = channel_site.connect(channel_site.runner(problem_types=(kind,)))
         polls[kind].say("ready", poll_timeout=60)
         assert polls[kind].is_silent(0.2)
 
@@ -115,16 +115,16 @@ def holds(worker: int, inode: str) -> bool:
 def test_a_run_survives_the_death_of_its_worker_process(movable_clock, clock):
     with serving(workers=2) as site, ExitStack() as lines:
         until(lambda: len(workers(site)) == 2)
-        hall = Hall(site, factories.work(), lines)
-        runner = hall.runner()
-        job = hall.running(hall.connect(runner))
+        channel_site = ChannelSite(site, factories.work(), lines)
+        runner = channel_site.runner()
+        job = channel_site.running(channel_site.connect(runner))
         (line,) = lines_at(site.port)
         (holder,) = [pid for pid in workers(site) if holds(pid, line)]
 
         os.kill(holder, signal.SIGKILL)
 
         until(lambda: holder not in workers(site))
-        again = hall.connect(runner)
+        again = channel_site.connect(runner)
         assert again.ask("heartbeat") == {"event": "ack"}
         queue.cancel(job, by=OPERATOR, reason="a wrong problem")
         assert again.ask("heartbeat") == {"event": "cancel"}

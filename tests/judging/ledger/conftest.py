@@ -5,9 +5,9 @@ from dataclasses import dataclass
 import pytest
 
 from judging.models import Job, Thread
-from tests.support.queue import ACCEPTED, BROKEN, Hall, claimed, release, renew, report
+from tests.support.queue import ACCEPTED, BROKEN, OneProblem, claimed, release, renew, report
 
-__all__ = ["Hall"]
+__all__ = ["OneProblem"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,19 +24,19 @@ class Past:
 
 
 @pytest.fixture
-def past(hall, box_1, box_2) -> Past:
+def past(one_problem, box_1, box_2) -> Past:
     jobs = []
-    judged = hall.submit(key="k1", scope="s")
+    judged = one_problem.submit(key="k1", scope="s")
     release(claimed(box_1))
     held = claimed(box_2)
     renew(held, 700)
     report(held, ACCEPTED)
     jobs.append(judged.job)
-    jobs.append(hall.submit().job)
+    jobs.append(one_problem.submit().job)
     for _ in range(5):
         report(claimed(box_1), BROKEN)
-    jobs.append(hall.submit().job)
+    jobs.append(one_problem.submit().job)
     claimed(box_1)
-    waiting = hall.submit()
-    jobs.append(hall.rejudge(waiting.submission))
+    waiting = one_problem.submit()
+    jobs.append(one_problem.rejudge(waiting.submission))
     return Past(*(Job.objects.get(id=job) for job in jobs))

@@ -139,8 +139,8 @@ def test_the_models_cannot_change_a_job_without_its_record(past):
     equal()
 
 
-def test_a_thread_that_is_deleted_leaves_where_its_ledger_ended(hall):
-    receipt = hall.submit()
+def test_a_thread_that_is_deleted_leaves_where_its_ledger_ended(one_problem):
+    receipt = one_problem.submit()
     job = Job.objects.get(id=receipt.job)
     thread = Thread.objects.get(id=job.thread_id)
     for table in ("judging_job", "judging_submission"):

@@ -89,8 +89,8 @@ def test_an_import_may_bring_the_row_and_its_baseline_together(imported):
     assert Job.objects.filter(id=job.id).exists()
 
 
-def test_a_baseline_tells_the_whole_row(hall):
-    receipt = hall.submit()
+def test_a_baseline_tells_the_whole_row(one_problem):
+    receipt = one_problem.submit()
     with past_the_triggers() as cursor:
         cursor.execute("DELETE FROM judging_ledgerrecord")
         cursor.execute("UPDATE judging_job SET n = 0")

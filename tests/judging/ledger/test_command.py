@@ -96,32 +96,32 @@ def test_programs_are_told_everything_as_json(past):
     ]
 
 
-def test_a_thread_or_a_lane_is_audited_alone(past, hall):
-    hall.submit(lane=hall.other_lane())
+def test_a_thread_or_a_lane_is_audited_alone(past, one_problem):
+    one_problem.submit(lane=one_problem.other_lane())
     damage("UPDATE judging_job SET fence = 9 WHERE id = %s", past.judged.id)
 
     assert answer("--thread", str(past.failed.thread_id))["threads"] == 1
     assert answer("--thread", str(past.judged.thread_id))["result"] == "diverged"
-    assert answer("--lane", str(Lane.objects.exclude(id=hall.lane).get().id))["result"] == "equal"
-    assert answer("--lane", str(hall.lane))["threads"] == 4
+    assert answer("--lane", str(Lane.objects.exclude(id=one_problem.lane).get().id))["result"] == "equal"
+    assert answer("--lane", str(one_problem.lane))["threads"] == 4
 
 
-def test_an_activity_is_its_lanes_and_its_own_thread(past, hall):
+def test_an_activity_is_its_lanes_and_its_own_thread(past, one_problem):
     organization = OrganizationFactory(slug="o", name="O")
     activity = ActivityFactory(organization=organization, slug="finals", title="Finals")
     round_ = RoundFactory(activity=activity, position=1, title="Day 1")
-    lane = Lane.objects.get(id=hall.lane)
+    lane = Lane.objects.get(id=one_problem.lane)
     Assignment.objects.create(round=round_, position=1, slug="A", problem=lane.problem, lane=lane)
-    hall.submit(lane=hall.other_lane())
+    one_problem.submit(lane=one_problem.other_lane())
 
     assert answer("--activity", "finals")["threads"] == 5
-    assert Audit.objects.latest("id").lanes == [activity.id, hall.lane]
+    assert Audit.objects.latest("id").lanes == [activity.id, one_problem.lane]
 
 
-def test_since_the_mark_only_threads_with_news_are_audited(past, hall, box_1):
+def test_since_the_mark_only_threads_with_news_are_audited(past, one_problem, box_1):
     assert answer("--since-mark")["threads"] == 4
     assert answer("--since-mark")["threads"] == 0
-    hall.submit()
+    one_problem.submit()
     assert answer("--since-mark")["threads"] == 1
     report(claimed(box_1))
     assert answer("--since-mark")["threads"] == 1
@@ -174,9 +174,9 @@ def test_an_anchor_finds_what_was_cut_off_consistently(past, tmp_path):
     assert (code, f"thread {thread}, record 3: gap" in said) == (1, True)
 
 
-def test_what_is_written_after_an_anchor_is_no_contradiction(past, hall, box_1, tmp_path):
+def test_what_is_written_after_an_anchor_is_no_contradiction(past, one_problem, box_1, tmp_path):
     run("--write-anchor", str(tmp_path / "anchor"))
-    hall.submit()
+    one_problem.submit()
     report(claimed(box_1))
 
     assert run("--anchor", str(tmp_path / "anchor"))[0] == 0
@@ -240,8 +240,8 @@ def test_a_story_of_damaged_records_says_so(past):
         assert "diverged: " in run("--explain", str(past.judged.id))[1]
 
 
-def test_a_story_cannot_move_the_terminals_cursor(hall, box_1):
-    hall.submit()
+def test_a_story_cannot_move_the_terminals_cursor(one_problem, box_1):
+    one_problem.submit()
     queue.cancel(Job.objects.get().id, by=OPERATOR, reason="\x1b[2J\u202e")
 
     _, said = run("--explain", str(Job.objects.get().id))
@@ -266,8 +266,8 @@ def test_the_last_audit_is_remembered_with_its_time_and_result(past):
     assert Audit.objects.count() == 2
 
 
-def test_results_are_proved_by_an_audit_that_saw_the_last_judgement(past, hall, box_1):
-    lanes = [hall.lane]
+def test_results_are_proved_by_an_audit_that_saw_the_last_judgement(past, one_problem, box_1):
+    lanes = [one_problem.lane]
     assert not proof_of(lanes)
     equal()
     assert proof_of(lanes)
@@ -275,34 +275,34 @@ def test_results_are_proved_by_an_audit_that_saw_the_last_judgement(past, hall, 
     assert proof_of(lanes), "a delivery is no judgement"
     report(held)
     assert not proof_of(lanes)
-    equal(Scope(AuditScope.LANES, lanes=(hall.lane,)))
+    equal(Scope(AuditScope.LANES, lanes=(one_problem.lane,)))
     assert proof_of(lanes)
     queue.void(held.row.id, by=OPERATOR, reason="because")
     assert not proof_of(lanes)
 
 
-def test_an_audit_of_less_proves_nothing_more(past, hall):
-    other = hall.other_lane()
+def test_an_audit_of_less_proves_nothing_more(past, one_problem):
+    other = one_problem.other_lane()
     equal(Scope(AuditScope.LANES, lanes=(other,)))
     equal(Scope(AuditScope.THREADS, threads=(past.judged.thread_id,)))
     audit(Scope(AuditScope.RECENT))
 
     assert proof_of([other])
-    assert not proof_of([hall.lane])
-    assert not proof_of([hall.lane, other])
+    assert not proof_of([one_problem.lane])
+    assert not proof_of([one_problem.lane, other])
 
 
-def test_a_divergence_anywhere_unproves_until_an_audit_is_equal_again(past, hall):
+def test_a_divergence_anywhere_unproves_until_an_audit_is_equal_again(past, one_problem):
     equal()
     with altered("judging_job", "fence", "9", "id = %s", past.judged.id):
         audit(Scope(AuditScope.THREADS, threads=(past.judged.thread_id,)))
-    assert not proof_of([hall.lane])
+    assert not proof_of([one_problem.lane])
     equal()
-    assert proof_of([hall.lane])
+    assert proof_of([one_problem.lane])
 
 
-def test_an_audit_of_another_server_proves_nothing_here(past, hall):
+def test_an_audit_of_another_server_proves_nothing_here(past, one_problem):
     equal()
     damage("UPDATE judging_audit SET server = 'another/1'")
 
-    assert not proof_of([hall.lane])
+    assert not proof_of([one_problem.lane])

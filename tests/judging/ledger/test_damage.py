@@ -370,8 +370,8 @@ def test_every_damaged_thread_is_told_once_and_the_first_is_named_in_the_summary
     assert outcome.words == f"{outcome.divergences[0]} (3 more)"
 
 
-def test_canonical_form_survives_the_round_trip_through_the_database(hall, box_1):
-    hall.submit()
+def test_canonical_form_survives_the_round_trip_through_the_database(one_problem, box_1):
+    one_problem.submit()
     job = claimed(box_1)
     strange = 'tab\t, nul \x00, lone \ud800, quote ", back\\slash, line\u2028sep, \U0001f600, e\u0301, \x7f\x1b'
     said = Report(verdict=strange[:60], score=0.1 + 0.2, max_score=-0.0, extra='{"x":1e400}', failure_reason=strange)
@@ -421,8 +421,8 @@ def test_a_moment_that_cannot_be_read_is_named_in_each_table(past, subtests):
         damage(f"UPDATE {table} SET {column} = '2026-01-01' WHERE {where}", value)
 
 
-def test_a_thread_moved_to_another_lane_is_named_with_both(past, hall):
-    other = LaneFactory(problem=Lane.objects.get(id=hall.lane).problem, problem_type="x@1", pools=["default"])
+def test_a_thread_moved_to_another_lane_is_named_with_both(past, one_problem):
+    other = LaneFactory(problem=Lane.objects.get(id=one_problem.lane).problem, problem_type="x@1", pools=["default"])
     damage("UPDATE judging_thread SET lane_id = %s WHERE id = %s", other.id, past.judged.thread_id)
 
     found = diverged()

@@ -44,7 +44,7 @@ def stored() -> set[tuple]:
 
 
 @pytest.fixture
-def under_way(hall):
+def under_way(one_problem):
     """A submission whose transaction is still open on another connection: `finish()` commits it, `undo()` does not."""
     feed.read()
     entered, leave = threading.Event(), threading.Event()
@@ -95,13 +95,13 @@ def test_a_record_is_read_as_it_was_written(past):
     assert (record.at, record.data, record.hash) == (row.at, row.data, bytes(row.hash))
 
 
-def test_a_transaction_that_commits_late_is_never_passed_over(hall, under_way):
-    hall.submit()
+def test_a_transaction_that_commits_late_is_never_passed_over(one_problem, under_way):
+    one_problem.submit()
     early, cursor = everything()
     assert early == []
 
     under_way(commit=True)
-    hall.submit()
+    one_problem.submit()
     settle()
 
     late, _ = everything(cursor)
@@ -109,8 +109,8 @@ def test_a_transaction_that_commits_late_is_never_passed_over(hall, under_way):
     assert set(late) == stored()
 
 
-def test_one_that_is_rolled_back_holds_nothing_up_afterwards(hall, under_way):
-    hall.submit()
+def test_one_that_is_rolled_back_holds_nothing_up_afterwards(one_problem, under_way):
+    one_problem.submit()
     _, cursor = everything()
     under_way(commit=False)
     settle()
@@ -120,9 +120,9 @@ def test_one_that_is_rolled_back_holds_nothing_up_afterwards(hall, under_way):
     assert set(found) == stored()
 
 
-def test_a_reader_by_ids_would_have_lost_the_late_one(hall, under_way):
+def test_a_reader_by_ids_would_have_lost_the_late_one(one_problem, under_way):
     """Why there is a feed at all: the late record has the lower id."""
-    hall.submit()
+    one_problem.submit()
     last = LedgerRecord.objects.latest("id").id
     under_way(commit=True)
 
@@ -138,10 +138,10 @@ def test_an_empty_page_moves_the_cursor_on(past):
     assert Cursor.read(str(cursor)) == cursor
 
 
-def test_only_the_lanes_that_were_asked_for_come(hall, box_1):
-    hall.submit()
-    other = hall.other_lane()
-    receipt = hall.submit(lane=other)
+def test_only_the_lanes_that_were_asked_for_come(one_problem, box_1):
+    one_problem.submit()
+    other = one_problem.other_lane()
+    receipt = one_problem.submit(lane=other)
     settle()
 
     found, cursor = everything(lanes=[other])
@@ -155,19 +155,19 @@ def test_only_the_lanes_that_were_asked_for_come(hall, box_1):
     assert more == [(thread, 2), (thread, 3)]
 
 
-def test_after_a_restore_old_cursors_are_refused_and_everything_is_read_again(past, hall):
+def test_after_a_restore_old_cursors_are_refused_and_everything_is_read_again(past, one_problem):
     settle()
     before, cursor = everything()
     # Another server: its transaction numbers are below those that came with the dump.
     damage("UPDATE judging_feedepoch SET server = 'another/1'")
     damage("UPDATE judging_ledgerrecord SET xid = (xid::text::bigint + 1000000000)::text::xid8")
-    hall.submit()
+    one_problem.submit()
 
     with pytest.raises(CursorOutdated):
         feed.read(cursor)
     settle()
     found, cursor = everything(limit=4)
-    hall.submit()
+    one_problem.submit()
     settle()
     more, _ = everything(cursor)
 
@@ -196,17 +196,17 @@ def restore(kept: dict[str, bytes]) -> None:
                 copy.write(rows)
 
 
-def test_a_backup_restored_into_the_same_database_is_noticed_and_its_lost_records_are_taken_back(past, hall):
+def test_a_backup_restored_into_the_same_database_is_noticed_and_its_lost_records_are_taken_back(past, one_problem):
     settle()
     everything()
     backup = copied("judging_feedepoch", "judging_ledgerrecord")
-    lost = hall.submit().job
+    lost = one_problem.submit().job
     settle()
     read, cursor = everything()
     assert {(record.thread, record.n) for record in LedgerRecord.objects.filter(job=lost)} <= set(read)
 
     restore(backup)
-    hall.submit()
+    one_problem.submit()
     settle()
 
     with pytest.raises(CursorOutdated):

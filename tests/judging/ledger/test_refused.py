@@ -22,9 +22,9 @@ def noted() -> list[tuple]:
 
 
 @pytest.fixture
-def stale(hall, box_1, box_2):
+def stale(one_problem, box_1, box_2):
     """A delivery that was lost, and the one that took its place."""
-    hall.submit()
+    one_problem.submit()
     old = claimed(box_1)
     release(old)
     return old, claimed(box_2)
@@ -61,8 +61,8 @@ def test_every_call_that_names_a_lease_is_on_record_under_its_own_name(stale):
     equal()
 
 
-def test_another_runners_lease_is_on_record_as_foreign(hall, box_1, box_2):
-    hall.submit()
+def test_another_runners_lease_is_on_record_as_foreign(one_problem, box_1, box_2):
+    one_problem.submit()
     held = claimed(box_1)
     with pytest.raises(LeaseForeign):
         report(held, runner=box_2)
@@ -92,9 +92,9 @@ def test_a_runner_that_insists_is_on_record_a_few_times_and_no_more(stale):
     assert len(noted()) == MOST_PER_LEASE
 
 
-def test_a_stranger_cannot_use_up_what_is_kept_for_the_holder(stale, hall):
+def test_a_stranger_cannot_use_up_what_is_kept_for_the_holder(stale, one_problem):
     old, _ = stale
-    stranger = hall.runner("stranger")
+    stranger = one_problem.runner("stranger")
     for _ in range(MOST_PER_LEASE):
         with pytest.raises(LeaseStale):
             report(old, runner=stranger)
@@ -121,9 +121,9 @@ def test_a_token_that_nobody_was_given_writes_nothing(stale):
     assert noted() == []
 
 
-def test_the_token_of_another_job_writes_nothing(stale, hall, box_1):
+def test_the_token_of_another_job_writes_nothing(stale, one_problem, box_1):
     _, new = stale
-    hall.submit()
+    one_problem.submit()
     other = claimed(box_1)
     with pytest.raises(LeaseStale):
         queue.renew(new.row.id, token=other.row.token, runner=box_1)

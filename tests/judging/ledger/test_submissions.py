@@ -19,11 +19,11 @@ pytestmark = pytest.mark.quick
 
 
 @pytest.fixture
-def sent(hall):
+def sent(one_problem):
     """A participant's submission, with a file and an idempotency key."""
     file = stored_file()
     sources = (SourceFile("source", "main.py", file.id, file.sha256),)
-    return hall.submit(author=new_id(), organization=new_id(), files=sources, props='{"a":1}', key="k", scope="s")
+    return one_problem.submit(author=new_id(), organization=new_id(), files=sources, props='{"a":1}', key="k", scope="s")
 
 
 NOT_COVERED = {"judging_ticket.id", "judging_submissionfile.id", "judging_submissionfile.position"}
@@ -102,10 +102,10 @@ def test_a_withdrawal_is_on_record_though_nothing_was_open(sent, box_1, forget_k
     equal()
 
 
-def test_a_ticket_goes_with_its_job(sent, hall, box_1, clock):
+def test_a_ticket_goes_with_its_job(sent, one_problem, box_1, clock):
     queue.cancel(claimed(box_1).row.id, by="user:1", reason="x")
     clock.forward(days=1)
-    queue.prune(before=clock.now(), lanes=[hall.lane])
+    queue.prune(before=clock.now(), lanes=[one_problem.lane])
 
     assert not Ticket.objects.exists()
     equal()

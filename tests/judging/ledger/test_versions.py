@@ -86,9 +86,9 @@ def test_a_digest_over_another_value_names_the_column():
 
 
 @pytest.mark.django_db(transaction=True)
-def test_an_audit_names_the_column_by_what_stands_in_the_table(hall, box_1):
+def test_an_audit_names_the_column_by_what_stands_in_the_table(one_problem, box_1):
     """The sealed deadline is not to be guessed, but the table's row is the one that was sealed."""
-    row = claimed(box_1).row if hall.submit() else None
+    row = claimed(box_1).row if one_problem.submit() else None
     assert row is not None
     renewed = queue.renew(row.id, token=row.token, runner=box_1, lease_seconds=700).until
     rewrite(row.thread, lambda record: record._replace(data=dict(record.data) | {"seconds": 3600}) if record.type == "renewed" else record)

@@ -22,8 +22,8 @@ KEYS = ["a", "b", "c"]
 class Writer:
     """One connection that makes any allowed call, with any id that a writer ever held."""
 
-    def __init__(self, hall, boxes, held: list[ClaimedJob], seed: int) -> None:
-        self.hall, self.boxes, self.held = hall, boxes, held
+    def __init__(self, one_problem, boxes, held: list[ClaimedJob], seed: int) -> None:
+        self.one_problem, self.boxes, self.held = one_problem, boxes, held
         self.dice = random.Random(seed)
         self.done: Counter[str] = Counter()
 
@@ -43,14 +43,14 @@ class Writer:
 
     def some_job(self):
         jobs = list(Job.objects.values_list("id", flat=True))
-        return self.dice.choice(jobs) if jobs else self.hall.submit().job
+        return self.dice.choice(jobs) if jobs else self.one_problem.submit().job
 
     def submit(self) -> None:
-        self.hall.submit(thread_key=self.dice.choice(KEYS), urgent=self.dice.random() < 0.3)
+        self.one_problem.submit(thread_key=self.dice.choice(KEYS), urgent=self.dice.random() < 0.3)
 
     def rejudge(self) -> None:
         job = Job.objects.get(id=self.some_job())
-        self.hall.rejudge(job.submission_id, urgent=self.dice.random() < 0.3)
+        self.one_problem.rejudge(job.submission_id, urgent=self.dice.random() < 0.3)
 
     def claim(self) -> None:
         found = queue.claim(self.dice.choice(self.boxes), lease_seconds=60)
@@ -95,7 +95,7 @@ ACTS = [
 ]  # fmt: skip
 
 
-def audits_while(hall, boxes, clock, *, operations: int, writers: int) -> Counter[str]:
+def audits_while(one_problem, boxes, clock, *, operations: int, writers: int) -> Counter[str]:
     """Let them write, time leap and audits run until all is written; what was done."""
     held: list[ClaimedJob] = []
     stop = threading.Event()
@@ -114,7 +114,7 @@ def audits_while(hall, boxes, clock, *, operations: int, writers: int) -> Counte
 
     with ThreadPoolExecutor(writers + 1) as pool:
         watching = pool.submit(watch)
-        crew = [Writer(hall, boxes, held, seed) for seed in range(writers)]
+        crew = [Writer(one_problem, boxes, held, seed) for seed in range(writers)]
         written = [pool.submit(writer.work, operations // writers) for writer in crew]
         try:
             done = sum((future.result(600) for future in written), Counter())
@@ -124,8 +124,8 @@ def audits_while(hall, boxes, clock, *, operations: int, writers: int) -> Counte
     return done + audits
 
 
-def check(hall, boxes, clock, *, operations: int, writers: int) -> None:
-    done = audits_while(hall, boxes, clock, operations=operations, writers=writers)
+def check(one_problem, boxes, clock, *, operations: int, writers: int) -> None:
+    done = audits_while(one_problem, boxes, clock, operations=operations, writers=writers)
 
     assert equal().records == LedgerRecord.objects.count()
     assert done["EQUAL"] >= 3, done
@@ -134,16 +134,16 @@ def check(hall, boxes, clock, *, operations: int, writers: int) -> None:
 
 
 @pytest.fixture
-def boxes(hall):
-    return [hall.runner(f"box {number}") for number in range(6)]
+def boxes(one_problem):
+    return [one_problem.runner(f"box {number}") for number in range(6)]
 
 
 @pytest.mark.exhaustive
-def test_audits_while_four_writers_do_four_hundred_things_are_all_equal(hall, boxes, clock):
-    check(hall, boxes, clock, operations=400, writers=4)
+def test_audits_while_four_writers_do_four_hundred_things_are_all_equal(one_problem, boxes, clock):
+    check(one_problem, boxes, clock, operations=400, writers=4)
 
 
 @pytest.mark.exhaustive
 @pytest.mark.timeout(900)
-def test_audits_while_six_writers_do_two_thousand_things_are_all_equal(hall, boxes, clock):
-    check(hall, boxes, clock, operations=2000, writers=6)
+def test_audits_while_six_writers_do_two_thousand_things_are_all_equal(one_problem, boxes, clock):
+    check(one_problem, boxes, clock, operations=2000, writers=6)

@@ -77,8 +77,8 @@ def row_of_job(job: UUID) -> JobRow:
 @pytest.mark.exhaustive
 @settings(max_examples=40, derandomize=True, suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow])
 @given(QUEUED, st.tuples(st.integers(0, 9), st.integers(1, 9), st.integers(0, 9)))
-def test_whatever_a_job_holds_its_lease_and_its_report_are_written_by_the_rules(hall, box_1, columns, counts):
-    receipt, (handed, left, lost) = hall.submit(), counts
+def test_whatever_a_job_holds_its_lease_and_its_report_are_written_by_the_rules(one_problem, box_1, columns, counts):
+    receipt, (handed, left, lost) = one_problem.submit(), counts
     columns |= {"deliveries": handed, "cap": handed + left, "fence": handed + lost}
     edits = ", ".join(f"{name} = %s" for name in columns)
     with past_the_triggers() as cursor:
@@ -97,8 +97,8 @@ def test_whatever_a_job_holds_its_lease_and_its_report_are_written_by_the_rules(
     assert reported.hash == reported.chained(leased.hash)
 
 
-def test_a_lease_is_written_by_the_rules(hall, box_1):
-    hall.submit()
+def test_a_lease_is_written_by_the_rules(one_problem, box_1):
+    one_problem.submit()
     row = claimed(box_1, lease_seconds=77.5).row
 
     by_the_rules(told(row.id))
@@ -106,8 +106,8 @@ def test_a_lease_is_written_by_the_rules(hall, box_1):
     assert (row.state, row.runner, row.deliveries, row.fence, row.heard, row.channel) == ("running", box_1, 1, 1, False, False)
 
 
-def test_a_lease_on_the_channel_is_written_by_the_rules(hall, box_1):
-    hall.submit()
+def test_a_lease_on_the_channel_is_written_by_the_rules(one_problem, box_1):
+    one_problem.submit()
     job = queue.claim_on_channel(box_1)
     assert isinstance(job, ClaimedJob)
 
@@ -115,8 +115,8 @@ def test_a_lease_on_the_channel_is_written_by_the_rules(hall, box_1):
     assert job.row.channel
 
 
-def test_a_lease_of_a_job_that_came_back_is_written_by_the_rules(hall, box_1, box_2):
-    hall.submit()
+def test_a_lease_of_a_job_that_came_back_is_written_by_the_rules(one_problem, box_1, box_2):
+    one_problem.submit()
     odd = Report(infrastructure_failure=True, failure_reason='the checker said "né\\"\n\t\x07\x7f\u2028 😀')
     report(claimed(box_1), odd)
     release(claimed(box_2))
@@ -126,28 +126,28 @@ def test_a_lease_of_a_job_that_came_back_is_written_by_the_rules(hall, box_1, bo
     assert (row.deliveries, row.fence, row.reason) == (2, 3, None)
 
 
-def test_a_lease_leaves_the_next_in_its_thread_at_the_head(hall, box_1):
-    first = hall.submit()
-    hall.rejudge(first.submission)
-    urgent = hall.rejudge(first.submission, urgent=True)
+def test_a_lease_leaves_the_next_in_its_thread_at_the_head(one_problem, box_1):
+    first = one_problem.submit()
+    one_problem.rejudge(first.submission)
+    urgent = one_problem.rejudge(first.submission, urgent=True)
     row = claimed(box_1).row
-    ordinary = hall.rejudge(first.submission)
+    ordinary = one_problem.rejudge(first.submission)
 
     assert row.id == urgent
     by_the_rules(told(row.id))
     assert Thread.objects.get(id=row.thread).head == ordinary
 
 
-def test_what_a_claim_answers_is_what_the_table_holds(hall, box_1):
-    hall.submit()
+def test_what_a_claim_answers_is_what_the_table_holds(one_problem, box_1):
+    one_problem.submit()
     row = claimed(box_1).row
 
     found = Job.objects.get(id=row.id)
     assert row == JobRow(**{name: getattr(found, column_of(name)) for name in JobRow._fields})
 
 
-def test_a_report_is_written_by_the_rules(hall, box_1):
-    hall.submit()
+def test_a_report_is_written_by_the_rules(one_problem, box_1):
+    one_problem.submit()
     job = claimed(box_1)
     report(job, Report(verdict='Accepted "\\ né\x07 😀', score=1e22, max_score=-0.0, runner_version="v\x7f", extra='{"a":1}', props="{}"))
 
@@ -155,8 +155,8 @@ def test_a_report_is_written_by_the_rules(hall, box_1):
     equal()
 
 
-def test_a_report_on_the_channel_is_written_by_the_rules(hall, box_1):
-    hall.submit()
+def test_a_report_on_the_channel_is_written_by_the_rules(one_problem, box_1):
+    one_problem.submit()
     job = queue.claim_on_channel(box_1)
     assert isinstance(job, ClaimedJob)
     queue.start(job.row.id, token=token_of(job))
@@ -166,10 +166,10 @@ def test_a_report_on_the_channel_is_written_by_the_rules(hall, box_1):
     equal()
 
 
-def test_a_report_leaves_the_next_in_its_thread_claimable(hall, box_1):
-    first = hall.submit()
+def test_a_report_leaves_the_next_in_its_thread_claimable(one_problem, box_1):
+    first = one_problem.submit()
     job = claimed(box_1)
-    again = hall.rejudge(first.submission)
+    again = one_problem.rejudge(first.submission)
     report(job)
 
     by_the_rules(told(job.row.id))
@@ -177,9 +177,9 @@ def test_a_report_leaves_the_next_in_its_thread_claimable(hall, box_1):
     equal()
 
 
-def test_a_report_has_the_same_record_version_with_and_without_files(hall, box_1):
+def test_a_report_has_the_same_record_version_with_and_without_files(one_problem, box_1):
     for files in ((), (("log", None),)):
-        hall.submit()
+        one_problem.submit()
         report(claimed(box_1), Report(verdict="Accepted", files=files))
 
     assert set(LedgerRecord.objects.filter(type__in=["leased", "reported"]).values_list("v", flat=True)) == {2}

@@ -13,8 +13,8 @@ def hand_over(job, outside):
     queue.progress(job.row.id, token=job.row.token, runner=job.row.runner, outside_id=outside)
 
 
-def test_a_later_delivery_is_told_the_outside_id(hall, box_1, box_2):
-    hall.submit()
+def test_a_later_delivery_is_told_the_outside_id(one_problem, box_1, box_2):
+    one_problem.submit()
     job = claimed(box_1)
     hand_over(job, "uva-123")
     release(job)
@@ -22,8 +22,8 @@ def test_a_later_delivery_is_told_the_outside_id(hall, box_1, box_2):
     assert claimed(box_2).outside_id == "uva-123"
 
 
-def test_saying_the_same_outside_id_again_changes_nothing_and_another_is_refused(hall, box_1):
-    hall.submit()
+def test_saying_the_same_outside_id_again_changes_nothing_and_another_is_refused(one_problem, box_1):
+    one_problem.submit()
     job = claimed(box_1)
     hand_over(job, "uva-123")
     hand_over(job, "uva-123")
@@ -33,9 +33,9 @@ def test_saying_the_same_outside_id_again_changes_nothing_and_another_is_refused
     assert stored(job.row.id).outside_id == "uva-123"
 
 
-def test_a_refused_outside_id_was_heard_all_the_same(hall, box_1):
+def test_a_refused_outside_id_was_heard_all_the_same(one_problem, box_1):
     """Anything a runner did answer against counts."""
-    hall.submit()
+    one_problem.submit()
     job = claimed(box_1)
     hand_over(job, "uva-123")
     release(job)
@@ -47,25 +47,25 @@ def test_a_refused_outside_id_was_heard_all_the_same(hall, box_1):
 
 
 @pytest.mark.parametrize("outside", ["", "  ", "x" * 201])
-def test_an_outside_id_has_1_to_200_characters(hall, box_1, outside):
-    hall.submit()
+def test_an_outside_id_has_1_to_200_characters(one_problem, box_1, outside):
+    one_problem.submit()
 
     with pytest.raises(MalformedRequest):
         hand_over(claimed(box_1), outside)
 
 
-def test_a_rejudge_does_not_supersede_admitted_work_and_waits_behind_it(hall, box_1):
-    receipt = hall.submit()
+def test_a_rejudge_does_not_supersede_admitted_work_and_waits_behind_it(one_problem, box_1):
+    receipt = one_problem.submit()
     job = claimed(box_1)
     hand_over(job, "uva-123")
     release(job)
-    hall.rejudge(receipt.submission, urgent=True)
+    one_problem.rejudge(receipt.submission, urgent=True)
 
     assert claimed(box_1).row.id == receipt.job
 
 
-def test_a_late_holder_cannot_name_an_outside_id(hall, box_1, box_2, clock):
-    hall.submit()
+def test_a_late_holder_cannot_name_an_outside_id(one_problem, box_1, box_2, clock):
+    one_problem.submit()
     late = claimed(box_1)
     clock.forward(seconds=601)
     claimed(box_2)

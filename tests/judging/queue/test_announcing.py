@@ -8,11 +8,11 @@ from tests.support.queue import claimed, report
 
 @pytest.mark.quick
 @pytest.mark.parametrize("behind", [True, False], ids=["something waits behind it", "nothing waits behind it"])
-def test_a_result_tells_who_waits_for_it_and_who_may_take_what_it_uncovers(hall, box_1, monkeypatch, behind):
+def test_a_result_tells_who_waits_for_it_and_who_may_take_what_it_uncovers(one_problem, box_1, monkeypatch, behind):
     told = []
-    receipt = hall.submit(thread_key="t")
+    receipt = one_problem.submit(thread_key="t")
     if behind:
-        hall.submit(thread_key="t")
+        one_problem.submit(thread_key="t")
     job = claimed(box_1)
     monkeypatch.setattr("judging.queue.lock.announce", lambda *events: told.extend(events))
 

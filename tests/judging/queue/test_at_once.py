@@ -22,7 +22,7 @@ from tests.support.database_limits import bounded
 from tests.support.ledger import equal
 from tests.support.locks import until_waiting
 from tests.support.meeting import in_threads, one_after_the_other
-from tests.support.queue import OPERATOR, Hall, claimed, report, stored
+from tests.support.queue import OPERATOR, OneProblem, claimed, report, stored
 from tests.support.verb_scenes import stands
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.quick]
@@ -30,14 +30,14 @@ reap = importlib.import_module("judging.queue.reap")
 MORE_THAN_ONE_CLAIM_LOOKS = 17
 
 
-def test_a_claim_that_gave_up_as_many_as_it_may_is_to_look_again_soon(hall, box_1):
+def test_a_claim_that_gave_up_as_many_as_it_may_is_to_look_again_soon(one_problem, box_1):
     """The jobs behind them were announced long ago: this runner will not be woken for them."""
     Problem.objects.update(max_deliveries=1)
     for _ in range(MORE_THAN_ONE_CLAIM_LOOKS):
-        hall.submit()
+        one_problem.submit()
     for job in [claimed(box_1).row.id for _ in range(MORE_THAN_ONE_CLAIM_LOOKS)]:
         queue.give_back(job, by=OPERATOR, reason="stuck")
-    wanted = hall.submit()
+    wanted = one_problem.submit()
 
     assert queue.claim(box_1) is Nothing.PASSED_BY
     assert claimed(box_1).row.id == wanted.job
@@ -45,10 +45,10 @@ def test_a_claim_that_gave_up_as_many_as_it_may_is_to_look_again_soon(hall, box_
 
 
 @pytest.mark.parametrize("verb", ["claim", "report"])
-def test_a_verb_that_waits_too_long_in_its_middle_leaves_nothing_of_itself(hall, box_1, verb):
+def test_a_verb_that_waits_too_long_in_its_middle_leaves_nothing_of_itself(one_problem, box_1, verb):
     """A claim waits for its runner's row before it does anything, a report after it has written nearly everything."""
-    hall.submit()
-    hall.submit()
+    one_problem.submit()
+    one_problem.submit()
     job = claimed(box_1)
     act = {"claim": lambda: queue.claim(box_1), "report": lambda: report(job)}[verb]
     before = stands(connection)
@@ -63,9 +63,9 @@ def test_a_verb_that_waits_too_long_in_its_middle_leaves_nothing_of_itself(hall,
     equal()
 
 
-def test_a_report_behind_a_delete_and_a_delete_behind_a_report_each_find_what_the_first_left(hall, box_1):
+def test_a_report_behind_a_delete_and_a_delete_behind_a_report_each_find_what_the_first_left(one_problem, box_1):
     for order in (1, -1):
-        receipt = hall.submit()
+        receipt = one_problem.submit()
         job = claimed(box_1)
         acts: list[Callable[[], Any]] = [
             partial(report, job),
@@ -82,16 +82,16 @@ def test_a_report_behind_a_delete_and_a_delete_behind_a_report_each_find_what_th
     equal()
 
 
-def test_what_a_report_uncovers_is_what_its_thread_holds_after_the_lock(hall, box_1):
+def test_what_a_report_uncovers_is_what_its_thread_holds_after_the_lock(one_problem, box_1):
     """Three verbs wait for one thread before the report does: it must see all their changes, though it began before they ended."""
-    first = hall.submit(thread_key="t")
+    first = one_problem.submit(thread_key="t")
     job = claimed(box_1)
-    waits, later = hall.submit(thread_key="t"), hall.submit(thread_key="t")
+    waits, later = one_problem.submit(thread_key="t"), one_problem.submit(thread_key="t")
     one_after_the_other(
         job.row.id,
         lambda: queue.cancel(waits.job, by=OPERATOR, reason="no"),
         lambda: queue.prioritise(later.job, Priority.JURY, by=OPERATOR, reason="later"),
-        lambda: hall.rejudge(first.submission, urgent=True),
+        lambda: one_problem.rejudge(first.submission, urgent=True),
         lambda: report(job),
     )
 
@@ -102,11 +102,11 @@ def test_what_a_report_uncovers_is_what_its_thread_holds_after_the_lock(hall, bo
 
 
 @pytest.mark.parametrize("meets_at", ["early", "late"])
-def test_a_sweep_waits_for_no_rerouting_of_resting_lanes_and_the_next_one_wakes_them(hall, box_1, clock, monkeypatch, meets_at):
+def test_a_sweep_waits_for_no_rerouting_of_resting_lanes_and_the_next_one_wakes_them(one_problem, box_1, clock, monkeypatch, meets_at):
     """The lease that expired first is in the lane that a rerouting takes last, though it is first in its table."""
-    early, late = hall.other_lane(id=UUID(int=1)), hall.lane
+    early, late = one_problem.other_lane(id=UUID(int=1)), one_problem.lane
     for lane in (late, early):
-        hall.submit(lane=lane)
+        one_problem.submit(lane=lane)
         claimed(box_1)
         clock.forward(seconds=1)
     queue.sweep()
@@ -130,12 +130,12 @@ def test_a_sweep_waits_for_no_rerouting_of_resting_lanes_and_the_next_one_wakes_
     assert Lane.objects.filter(active=True, pools=["finals"]).count() == 2
 
 
-def test_sweeps_reports_and_cancels_among_threads_of_many_lanes_end_each_hold_once(hall, clock):
-    lanes = [hall.lane, *(hall.other_lane() for _ in range(3))]
-    boxes = [hall.runner(f"box {n}") for n in range(3)]
+def test_sweeps_reports_and_cancels_among_threads_of_many_lanes_end_each_hold_once(one_problem, clock):
+    lanes = [one_problem.lane, *(one_problem.other_lane() for _ in range(3))]
+    boxes = [one_problem.runner(f"box {n}") for n in range(3)]
     held = []
     for n in range(24):
-        hall.submit(lane=lanes[n * 7 % 4])
+        one_problem.submit(lane=lanes[n * 7 % 4])
         held.append(claimed(boxes[n % 3]))
     queue.sweep()
     clock.forward(seconds=601)
@@ -158,9 +158,9 @@ def test_sweeps_reports_and_cancels_among_threads_of_many_lanes_end_each_hold_on
     equal()
 
 
-def test_a_sweep_whose_database_goes_away_stops_at_once_and_the_next_one_goes_on(hall, box_1, clock, monkeypatch):
+def test_a_sweep_whose_database_goes_away_stops_at_once_and_the_next_one_goes_on(one_problem, box_1, clock, monkeypatch):
     for _ in range(3 * reap.TOGETHER):
-        hall.submit()
+        one_problem.submit()
         claimed(box_1)
     clock.forward(seconds=601)
     lapsed, tried = reap.find_expired(), []
@@ -181,17 +181,17 @@ def test_a_sweep_whose_database_goes_away_stops_at_once_and_the_next_one_goes_on
     assert queue.sweep().lapsed == 3 * reap.TOGETHER
 
 
-def _meanwhile(hall, box: UUID, receipt: queue.Receipt) -> dict[str, Callable[[], Any]]:
+def _meanwhile(one_problem, box: UUID, receipt: queue.Receipt) -> dict[str, Callable[[], Any]]:
     """Changes to the queue while a claim waits for its runner's row, which the test has locked."""
     row = Runner.objects.filter(id=box)
     return {
         "maintenance": lambda: in_threads(partial(queue.switch_maintenance, Maintenance.CLOSED, reason="power")),
         "no external judging": lambda: in_threads(partial(queue.switch_external, False)),
-        "a pause": lambda: in_threads(partial(queue.pause, hall.lane, reason="wrong data")),
-        "a rerouting": lambda: in_threads(partial(queue.reroute, [hall.lane], pools=["finals"])),
+        "a pause": lambda: in_threads(partial(queue.pause, one_problem.lane, reason="wrong data")),
+        "a rerouting": lambda: in_threads(partial(queue.reroute, [one_problem.lane], pools=["finals"])),
         "a cancel": lambda: in_threads(partial(queue.cancel, receipt.job, by=OPERATOR, reason="no")),
         "a withdrawal": lambda: in_threads(partial(queue.delete_submission, receipt.submission, by=OPERATOR, reason="no")),
-        "an urgent rejudge": lambda: in_threads(partial(hall.rejudge, receipt.submission, urgent=True)),
+        "an urgent rejudge": lambda: in_threads(partial(one_problem.rejudge, receipt.submission, urgent=True)),
         "a revocation": lambda: registration.revoke(box, reason="lost"),
         "other tags": lambda: row.update(tags=["finals"]),
         "other problem types": lambda: row.update(problem_types=["icpc@1"]),
@@ -215,21 +215,21 @@ WHILE_A_CLAIM_WAITS = {
 
 @pytest.mark.gate
 @pytest.mark.parametrize("what", WHILE_A_CLAIM_WAITS)
-def test_a_claim_that_began_before_sees_everything_that_was_committed_before_it_chose(hall, what):
+def test_a_claim_that_began_before_sees_everything_that_was_committed_before_it_chose(one_problem, what):
     """Its one statement began earlier than all of it; each statement within looks anew."""
     problem = ProblemFactory(slug="b", title="B", external=True)
     version = ProblemVersionFactory(problem=problem).id
-    hall = Hall(version, hall.other_lane(problem=problem, external=True))
-    box = hall.runner("outside", external=True)
+    one_problem = OneProblem(version, one_problem.other_lane(problem=problem, external=True))
+    box = one_problem.runner("outside", external=True)
     queue.switch_external(True)
-    receipt = hall.submit()
+    receipt = one_problem.submit()
 
     with ThreadPoolExecutor(1) as pool:
         with transaction.atomic():
             Runner.objects.select_for_update().get(id=box)
             claiming = pool.submit(in_threads, partial(_attempt, box))
             until_waiting(1)
-            _meanwhile(hall, box, receipt)[what]()
+            _meanwhile(one_problem, box, receipt)[what]()
         [answer] = claiming.result(60)
 
     assert answer == WHILE_A_CLAIM_WAITS[what]

@@ -37,8 +37,8 @@ def row_locked(runner):
         yield
 
 
-def test_a_claim_does_not_pass_a_revocation_that_waits_for_an_earlier_claim(hall, box_1, start):
-    first, second = hall.submit(), hall.submit()
+def test_a_claim_does_not_pass_a_revocation_that_waits_for_an_earlier_claim(one_problem, box_1, start):
+    first, second = one_problem.submit(), one_problem.submit()
     with claim_under_way(box_1):
         revocation = start(queue.revoke, box_1, by=OPERATOR, reason="lost")
         until_waiting(1)
@@ -51,8 +51,8 @@ def test_a_claim_does_not_pass_a_revocation_that_waits_for_an_earlier_claim(hall
     assert not LeaseToken.objects.filter(job=second.job).exists()
 
 
-def test_a_claim_that_waited_leaves_the_job_that_its_runner_failed_meanwhile(hall, box_1, box_2, start):
-    hall.submit()
+def test_a_claim_that_waited_leaves_the_job_that_its_runner_failed_meanwhile(one_problem, box_1, box_2, start):
+    one_problem.submit()
     job = claimed(box_1)
     Runner.objects.update(last_seen_at=Clock())
     with row_locked(box_1):
@@ -72,8 +72,8 @@ def test_a_claim_that_waited_leaves_the_job_that_its_runner_failed_meanwhile(hal
     ],
     ids=["pause", "retag"],
 )
-def test_a_claim_waits_for_a_change_of_its_runner_and_obeys_it(hall, box_1, start, change, answer):
-    hall.submit()
+def test_a_claim_waits_for_a_change_of_its_runner_and_obeys_it(one_problem, box_1, start, change, answer):
+    one_problem.submit()
     with joint_transaction():
         change(box_1)
         waiting = start(queue.claim, box_1)
@@ -82,9 +82,9 @@ def test_a_claim_waits_for_a_change_of_its_runner_and_obeys_it(hall, box_1, star
     assert waiting.result(PATIENCE_SECONDS) is answer
 
 
-def test_a_claim_that_waited_sees_the_approval_of_its_runner(hall, start):
-    receipt = hall.submit()
-    newcomer = hall.runner(approved=False)
+def test_a_claim_that_waited_sees_the_approval_of_its_runner(one_problem, start):
+    receipt = one_problem.submit()
+    newcomer = one_problem.runner(approved=False)
     with row_locked(newcomer):
         waiting = start(queue.claim, newcomer)
         until_waiting(1)

@@ -31,10 +31,10 @@ def judged_by(*receipts):
 
 
 @pytest.mark.quick
-def test_a_waiting_job_gets_the_corrected_tests_in_its_place_and_without_a_hold(hall, box_1):
-    sent = hall.submit()
-    version = next_version(hall)
-    hall.submit()
+def test_a_waiting_job_gets_the_corrected_tests_in_its_place_and_without_a_hold(one_problem, box_1):
+    sent = one_problem.submit()
+    version = next_version(one_problem)
+    one_problem.submit()
 
     hold(sent)
     report(claimed(box_1))
@@ -43,20 +43,20 @@ def test_a_waiting_job_gets_the_corrected_tests_in_its_place_and_without_a_hold(
 
 
 @first_in_gate("ending", ["apply", "correct again", "discard"])
-def test_jobs_in_every_state_get_a_verdict(hall, box_1, ending):
-    receipts = [hall.submit() for _ in range(6)]
+def test_jobs_in_every_state_get_a_verdict(one_problem, box_1, ending):
+    receipts = [one_problem.submit() for _ in range(6)]
     judged, running, back_before, back_after, forwarded = (claimed(box_1) for _ in range(5))
     report(judged)
     queue.progress(forwarded.row.id, token=forwarded.row.token, runner=box_1, outside_id="elsewhere")
-    next_version(hall)
+    next_version(one_problem)
     release(back_before)
     release(forwarded)
     assert rejudging.preview([sent.submission for sent in receipts]).waiting == 2
     batch = hold(*receipts)
     release(back_after)
     if ending == "correct again":
-        receipts.append(hall.submit())
-        next_version(hall)
+        receipts.append(one_problem.submit())
+        next_version(one_problem)
     queue.carry_over()
     assert queue.carry_over() == 0
     if ending == "discard":
@@ -69,15 +69,15 @@ def test_jobs_in_every_state_get_a_verdict(hall, box_1, ending):
         assert counting_attempt(job.row.submission).job == job.row.id
     if ending != "discard":
         rejudging.apply(batch, by=OPERATOR)
-        assert judged_by(*receipts) == {hall.version}
+        assert judged_by(*receipts) == {one_problem.version}
         rejudging.undo(batch, by=OPERATOR)
     assert None not in judged_by(*receipts)
     assert not Job.objects.filter(id__in=RejudgingItem.objects.values("job"), state="superseded")
     assert_sound()
 
 
-def test_an_urgent_result_on_hold_does_not_displace_the_first_verdict(hall, box_1, clock):
-    sent = hall.submit(urgent=True)
+def test_an_urgent_result_on_hold_does_not_displace_the_first_verdict(one_problem, box_1, clock):
+    sent = one_problem.submit(urgent=True)
     claimed(box_1)
     hold(sent, urgent=True)
     clock.forward(hours=1)
@@ -85,14 +85,14 @@ def test_an_urgent_result_on_hold_does_not_displace_the_first_verdict(hall, box_
 
     judge_all(box_1)
 
-    assert judged_by(sent) == {hall.version}
+    assert judged_by(sent) == {one_problem.version}
     assert_sound()
 
 
-def test_a_waiting_job_that_was_overtaken_is_not_taken_for_the_rejudge(hall, box_1):
-    sent = hall.submit()
+def test_a_waiting_job_that_was_overtaken_is_not_taken_for_the_rejudge(one_problem, box_1):
+    sent = one_problem.submit()
     first = claimed(box_1)
-    urgent = hall.rejudge(sent.submission, urgent=True)
+    urgent = one_problem.rejudge(sent.submission, urgent=True)
     release(first)
     report(claimed(box_1))
     assert counting_attempt(sent.submission).job == urgent
@@ -103,11 +103,11 @@ def test_a_waiting_job_that_was_overtaken_is_not_taken_for_the_rejudge(hall, box
     assert counting_attempt(sent.submission).number == 3
 
 
-def test_an_attempt_that_is_put_back_keeps_its_hold(hall, box_1):
-    sent = hall.submit()
+def test_an_attempt_that_is_put_back_keeps_its_hold(one_problem, box_1):
+    sent = one_problem.submit()
     report(claimed(box_1))
     batch = hold(sent)
-    queue.cancel(hall.rejudge(sent.submission), by=OPERATOR, reason="a slip")
+    queue.cancel(one_problem.rejudge(sent.submission), by=OPERATOR, reason="a slip")
     again = waiting_attempt(sent.submission).id
     judge_all(box_1)
 
@@ -117,11 +117,11 @@ def test_an_attempt_that_is_put_back_keeps_its_hold(hall, box_1):
     assert_sound()
 
 
-def test_an_attempt_of_a_discarded_rejudging_is_not_put_back(hall, box_1):
-    sent = hall.submit()
+def test_an_attempt_of_a_discarded_rejudging_is_not_put_back(one_problem, box_1):
+    sent = one_problem.submit()
     report(claimed(box_1))
     batch = hold(sent)
-    single = hall.rejudge(sent.submission)
+    single = one_problem.rejudge(sent.submission)
     rejudging.cancel(batch, by=OPERATOR)
     queue.work_off()
 
@@ -130,11 +130,11 @@ def test_an_attempt_of_a_discarded_rejudging_is_not_put_back(hall, box_1):
     assert_sound()
 
 
-def test_a_first_attempt_that_is_merged_with_a_rejudge_outlives_discard(hall, box_1):
-    sent = hall.submit()
+def test_a_first_attempt_that_is_merged_with_a_rejudge_outlives_discard(one_problem, box_1):
+    sent = one_problem.submit()
     first = claimed(box_1)
-    version = next_version(hall)
-    hold(hall.submit())
+    version = next_version(one_problem)
+    hold(one_problem.submit())
     batch = rejudging.begin([sent.submission], by=OPERATOR, wanted=rejudging.Wanted("at once"))
     queue.work_off()
     release(first)
@@ -148,11 +148,11 @@ def test_a_first_attempt_that_is_merged_with_a_rejudge_outlives_discard(hall, bo
     assert_sound()
 
 
-def test_a_waiting_rejudge_without_hold_stays_without(hall, box_1):
-    sent = hall.submit()
+def test_a_waiting_rejudge_without_hold_stays_without(one_problem, box_1):
+    sent = one_problem.submit()
     report(claimed(box_1))
-    hall.rejudge(sent.submission)
-    version = next_version(hall)
+    one_problem.rejudge(sent.submission)
+    version = next_version(one_problem)
 
     hold(sent)
     judge_all(box_1)

@@ -16,8 +16,8 @@ def delete(submission, **fields):
     return queue.delete_submission(submission, by=OPERATOR, reason="withdrawn", **fields)
 
 
-def test_a_waiting_job_of_a_deleted_submission_is_cancelled(hall, box_1):
-    receipt = hall.submit()
+def test_a_waiting_job_of_a_deleted_submission_is_cancelled(one_problem, box_1):
+    receipt = one_problem.submit()
     assert delete(receipt.submission)
 
     job = stored(receipt.job)
@@ -25,8 +25,8 @@ def test_a_waiting_job_of_a_deleted_submission_is_cancelled(hall, box_1):
     assert queue.claim(box_1) is queue.Nothing.WANT_OF_WORK
 
 
-def test_the_holder_of_a_deleted_submissions_job_can_write_nothing_more(hall, box_1):
-    receipt = hall.submit()
+def test_the_holder_of_a_deleted_submissions_job_can_write_nothing_more(one_problem, box_1):
+    receipt = one_problem.submit()
     job = claimed(box_1)
     delete(receipt.submission)
 
@@ -38,52 +38,52 @@ def test_the_holder_of_a_deleted_submissions_job_can_write_nothing_more(hall, bo
     assert not Result.objects.exists()
 
 
-def test_a_deleted_submission_is_not_judged_again(hall):
-    receipt = hall.submit()
+def test_a_deleted_submission_is_not_judged_again(one_problem):
+    receipt = one_problem.submit()
     delete(receipt.submission)
 
     with pytest.raises(NotFound):
-        hall.rejudge(receipt.submission)
+        one_problem.rejudge(receipt.submission)
 
 
-def test_deleting_twice_is_deleting_once(hall):
-    receipt = hall.submit()
+def test_deleting_twice_is_deleting_once(one_problem):
+    receipt = one_problem.submit()
 
     assert [delete(receipt.submission), delete(receipt.submission)] == [True, False]
     with pytest.raises(NotFound):
         delete(new_id())
 
 
-def test_another_submission_of_the_same_thread_is_clean(hall, box_1):
-    first = hall.submit(thread_key="contestant:1")
+def test_another_submission_of_the_same_thread_is_clean(one_problem, box_1):
+    first = one_problem.submit(thread_key="contestant:1")
     claimed(box_1)
     delete(first.submission)
-    second = hall.submit(thread_key="contestant:1")
+    second = one_problem.submit(thread_key="contestant:1")
 
     assert not stored(second.job).marked
     assert report(claimed(box_1)).state == "completed"
 
 
-def test_a_submission_sent_after_a_wide_delete_is_not_deleted(hall):
+def test_a_submission_sent_after_a_wide_delete_is_not_deleted(one_problem):
     author = new_id()
     for _ in range(3):
-        hall.submit(author=author)
-    hall.submit(author=new_id())
+        one_problem.submit(author=author)
+    one_problem.submit(author=new_id())
 
     assert queue.delete_work_of(authors=[author], by=OPERATOR, reason="left") == 3
     assert queue.delete_work_of(authors=[author], by=OPERATOR, reason="left") == 0
-    late = hall.submit(author=author)
+    late = one_problem.submit(author=author)
     assert Job.objects.filter(state="queued").count() == 2
     assert stored(late.job).state == "queued"
 
 
-def test_what_arrives_during_a_wide_delete_is_deleted_too(hall, monkeypatch):
+def test_what_arrives_during_a_wide_delete_is_deleted_too(one_problem, monkeypatch):
     author = new_id()
-    hall.submit(author=author)
+    one_problem.submit(author=author)
     real = delete_module.delete_submission
 
     def one_more_arrives(submission, **said):
-        hall.submit(author=author)
+        one_problem.submit(author=author)
         return real(submission, **said)
 
     monkeypatch.setattr(delete_module, "delete_submission", one_more_arrives)
@@ -92,11 +92,11 @@ def test_what_arrives_during_a_wide_delete_is_deleted_too(hall, monkeypatch):
     assert not Job.objects.filter(state="queued").exists()
 
 
-def test_a_retry_after_the_delete_gets_the_old_receipt_unless_the_keys_were_forgotten(hall):
-    first = hall.submit(key="k")
+def test_a_retry_after_the_delete_gets_the_old_receipt_unless_the_keys_were_forgotten(one_problem):
+    first = one_problem.submit(key="k")
     delete(first.submission)
-    assert hall.submit(key="k").submission == first.submission
+    assert one_problem.submit(key="k").submission == first.submission
 
-    second = hall.submit(key="l")
+    second = one_problem.submit(key="l")
     delete(second.submission, forget_keys=True)
-    assert hall.submit(key="l").submission != second.submission
+    assert one_problem.submit(key="l").submission != second.submission

@@ -29,24 +29,24 @@ BLANK = ACCEPTED.replace(b"Accepted", b" ")
 
 
 @pytest.fixture
-def spare(hall):
+def spare(one_problem):
     """A runner of the fallback of `default`."""
     note_pools(["spare"])
     queue.name_fallback("default", "spare")
-    return hall.runner("spare-1", tags=["spare"])
+    return one_problem.runner("spare-1", tags=["spare"])
 
 
 @pytest.fixture
-def waited(hall, spare, clock):
+def waited(one_problem, spare, clock):
     """A job of `default` that has waited for its minute."""
-    job = hall.submit().job
+    job = one_problem.submit().job
     clock.forward(seconds=60)
     return job
 
 
 @pytest.mark.quick
-def test_a_job_is_offered_after_a_minute_and_its_lease_says_so(hall, spare, clock):
-    job = hall.submit().job
+def test_a_job_is_offered_after_a_minute_and_its_lease_says_so(one_problem, spare, clock):
+    job = one_problem.submit().job
     clock.forward(seconds=55)
     assert queue.claim(spare) is Nothing.WANT_OF_WORK
     clock.forward(seconds=5)
@@ -57,11 +57,11 @@ def test_a_job_is_offered_after_a_minute_and_its_lease_says_so(hall, spare, cloc
     equal()
 
 
-def test_the_class_decides_first_and_then_whose_work_it_is(hall, spare, clock):
+def test_the_class_decides_first_and_then_whose_work_it_is(one_problem, spare, clock):
     jobs = {}
     for priority in reversed(Priority):
-        jobs["helped", priority] = hall.submit(lane=hall.other_lane(priority=priority)).job
-        jobs["own", priority] = hall.submit(lane=hall.other_lane(priority=priority, pools=["spare"])).job
+        jobs["helped", priority] = one_problem.submit(lane=one_problem.other_lane(priority=priority)).job
+        jobs["own", priority] = one_problem.submit(lane=one_problem.other_lane(priority=priority, pools=["spare"])).job
     clock.forward(seconds=60)
 
     taken = [claimed(spare).row.id for _ in range(8)]
@@ -72,44 +72,44 @@ def test_the_class_decides_first_and_then_whose_work_it_is(hall, spare, clock):
     assert LeaseToken.objects.filter(is_fallback=True).count() == 3
 
 
-def test_a_young_job_hides_no_older_one_behind_it(hall, spare, clock):
-    older = hall.submit().job
+def test_a_young_job_hides_no_older_one_behind_it(one_problem, spare, clock):
+    older = one_problem.submit().job
     queue.prioritise(older, Priority.PRACTICE, by="user:1", reason="later")
     clock.forward(seconds=60)
     for _ in range(5):
-        hall.submit()
+        one_problem.submit()
 
     assert claimed(spare).row.id == older
 
 
-def test_a_run_is_never_offered(hall, spare, clock):
-    runs = hall.runner("spare-2", tags=["spare"], problem_types=[RUN_TYPE])
-    hall.submit(lane=hall.other_lane(problem_type=RUN_TYPE))
+def test_a_run_is_never_offered(one_problem, spare, clock):
+    runs = one_problem.runner("spare-2", tags=["spare"], problem_types=[RUN_TYPE])
+    one_problem.submit(lane=one_problem.other_lane(problem_type=RUN_TYPE))
     clock.forward(seconds=60)
 
     assert queue.claim(runs) is Nothing.WANT_OF_WORK
 
 
-def test_a_paused_queue_and_maintenance_stop_a_fallback_too(hall, spare, waited):
-    queue.pause(hall.lane, reason="wrong tests")
+def test_a_paused_queue_and_maintenance_stop_a_fallback_too(one_problem, spare, waited):
+    queue.pause(one_problem.lane, reason="wrong tests")
     assert queue.claim(spare) is Nothing.WANT_OF_WORK
-    queue.resume(hall.lane)
+    queue.resume(one_problem.lane)
     queue.switch_maintenance(Maintenance.DRAINING, reason="upgrade")
     assert queue.claim(spare) is Nothing.SHUT
 
 
-def test_a_fallbacks_own_fallback_does_not_count(hall, waited):
-    far = hall.runner("far-1", tags=["far"])
+def test_a_fallbacks_own_fallback_does_not_count(one_problem, waited):
+    far = one_problem.runner("far-1", tags=["far"])
     note_pools(["far"])
     queue.name_fallback("spare", "far")
 
     assert queue.claim(far) is Nothing.WANT_OF_WORK
 
 
-def test_two_pools_can_be_each_others_fallback(hall, spare, box_1, clock):
+def test_two_pools_can_be_each_others_fallback(one_problem, spare, box_1, clock):
     queue.name_fallback("spare", "default")
-    for lane, helper in ((hall.lane, spare), (hall.other_lane(pools=["spare"]), box_1)):
-        job = hall.submit(lane=lane).job
+    for lane, helper in ((one_problem.lane, spare), (one_problem.other_lane(pools=["spare"]), box_1)):
+        job = one_problem.submit(lane=lane).job
         clock.forward(seconds=60)
         report(claimed(helper))
         assert LeaseToken.objects.get(job=job).is_fallback
@@ -117,8 +117,8 @@ def test_two_pools_can_be_each_others_fallback(hall, spare, box_1, clock):
     equal()
 
 
-def test_a_runner_of_both_pools_takes_the_job_as_its_own(hall, waited):
-    claimed(hall.runner("both", tags=["default", "spare"]))
+def test_a_runner_of_both_pools_takes_the_job_as_its_own(one_problem, waited):
+    claimed(one_problem.runner("both", tags=["default", "spare"]))
 
     assert not LeaseToken.objects.get().is_fallback
 
@@ -173,9 +173,9 @@ FAILURES = {
 
 
 @pytest.mark.parametrize("failure", FAILURES)
-def test_a_fallbacks_failure_costs_the_job_nothing_and_that_runner_gets_it_twice(hall, box_1, spare, clock, failure):
+def test_a_fallbacks_failure_costs_the_job_nothing_and_that_runner_gets_it_twice(one_problem, box_1, spare, clock, failure):
     Problem.objects.update(timeout_seconds=10, max_deliveries=2)
-    job = hall.submit().job
+    job = one_problem.submit().job
     report(claimed(box_1), BROKEN)
     clock.forward(minutes=3)
 
@@ -186,13 +186,13 @@ def test_a_fallbacks_failure_costs_the_job_nothing_and_that_runner_gets_it_twice
     assert (row.state, row.deliveries, row.releases, row.refunds) == ("queued", 1, 0, 0)
     clock.forward(minutes=11)
     assert queue.claim(spare) is Nothing.WANT_OF_WORK
-    assert report(claimed(hall.runner("spare-2", tags=["spare"]))).state == "completed"
+    assert report(claimed(one_problem.runner("spare-2", tags=["spare"]))).state == "completed"
     equal()
 
 
-def test_what_a_team_can_cause_is_not_held_against_a_fallback(hall, spare, clock):
+def test_what_a_team_can_cause_is_not_held_against_a_fallback(one_problem, spare, clock):
     for _ in range(3):
-        hall.submit()
+        one_problem.submit()
     clock.forward(seconds=60)
     for _ in range(3):
         FAILURES["unjudgeable"](spare, clock)
@@ -200,8 +200,8 @@ def test_what_a_team_can_cause_is_not_held_against_a_fallback(hall, spare, clock
     assert recent_leases() == []
 
 
-def test_equal_small_spares_leave_a_greedy_job_to_a_larger_one(hall, spare, waited):
-    small, large = (hall.runner(f"spare-{room}", tags=["spare"], room_mib=room) for room in (64, 4096))
+def test_equal_small_spares_leave_a_greedy_job_to_a_larger_one(one_problem, spare, waited):
+    small, large = (one_problem.runner(f"spare-{room}", tags=["spare"], room_mib=room) for room in (64, 4096))
     FAILURES["no room"](spare, None)
 
     assert queue.claim(small) is Nothing.WANT_OF_WORK
@@ -214,9 +214,9 @@ def test_a_fallback_that_only_stopped_gets_the_job_again(spare, waited):
     assert claimed(spare).row.id == waited
 
 
-def test_a_problem_with_one_lease_gets_no_help(hall, box_1, spare, clock):
+def test_a_problem_with_one_lease_gets_no_help(one_problem, box_1, spare, clock):
     Problem.objects.update(max_deliveries=1)
-    job = hall.submit().job
+    job = one_problem.submit().job
     clock.forward(seconds=60)
 
     assert queue.claim(spare) is Nothing.WANT_OF_WORK
@@ -232,8 +232,8 @@ def test_the_ledger_says_why_the_lease_was_given_back_in_a_version_that_older_re
     assert "this lease does not count, because it was a fallback's." in " ".join(history_of(returned.thread))
 
 
-def test_the_jobs_page_lists_a_fallbacks_failures_and_blames_no_problem(hall, spare, waited):
-    for runner in (spare, hall.runner("spare-2", tags=["spare"])):
+def test_the_jobs_page_lists_a_fallbacks_failures_and_blames_no_problem(one_problem, spare, waited):
+    for runner in (spare, one_problem.runner("spare-2", tags=["spare"])):
         report(claimed(runner), BROKEN)
 
     page = words(factories.logged_in(factories.UserFactory(superuser=True)).get(f"/admin/judging/job/{waited}/", follow=True))
@@ -246,9 +246,9 @@ def seen(*runners):
     Runner.objects.filter(id__in=runners).update(last_seen_at=Clock())
 
 
-def test_a_spare_that_has_failed_less_goes_first_and_hides_no_later_job(hall, spare, clock):
-    other = hall.runner("spare-2", tags=["spare"])
-    jobs = [hall.submit().job for _ in range(6)]
+def test_a_spare_that_has_failed_less_goes_first_and_hides_no_later_job(one_problem, spare, clock):
+    other = one_problem.runner("spare-2", tags=["spare"])
+    jobs = [one_problem.submit().job for _ in range(6)]
     clock.forward(seconds=60)
     seen(other)
 
@@ -261,8 +261,8 @@ def test_a_spare_that_has_failed_less_goes_first_and_hides_no_later_job(hall, sp
     assert claimed(other).row.id == jobs[0]
 
 
-def test_a_broken_runner_of_the_pool_leaves_a_job_to_a_spare_also_in_its_first_minute(hall, box_1, spare, clock):
-    job = hall.submit().job
+def test_a_broken_runner_of_the_pool_leaves_a_job_to_a_spare_also_in_its_first_minute(one_problem, box_1, spare, clock):
+    job = one_problem.submit().job
     seen(spare)
     report(claimed(box_1), BROKEN)
 
@@ -272,8 +272,8 @@ def test_a_broken_runner_of_the_pool_leaves_a_job_to_a_spare_also_in_its_first_m
 
 
 @pytest.mark.parametrize("why_not", ["class", "silent", "tries"])
-def test_a_job_is_not_left_to_a_spare_that_would_not_take_it(hall, box_1, spare, clock, why_not):
-    job = hall.submit().job
+def test_a_job_is_not_left_to_a_spare_that_would_not_take_it(one_problem, box_1, spare, clock, why_not):
+    job = one_problem.submit().job
     clock.forward(seconds=60)
     if why_not == "class":
         queue.prioritise(job, Priority.REJUDGE, by="user:1", reason="later")
@@ -287,18 +287,18 @@ def test_a_job_is_not_left_to_a_spare_that_would_not_take_it(hall, box_1, spare,
     assert claimed(box_1).row.id == job
 
 
-def _fail_for_three_teams(hall, runner, clock):
-    jobs = [hall.submit(author=uuid4()).job for _ in range(3)]
+def _fail_for_three_teams(one_problem, runner, clock):
+    jobs = [one_problem.submit(author=uuid4()).job for _ in range(3)]
     clock.forward(seconds=60)
     for job in jobs:
         report(claimed(runner), BROKEN)
         queue.cancel(job, by="user:1", reason="enough")
 
 
-def test_a_runner_that_is_held_back_leaves_to_a_spare_only_what_that_takes(hall, box_1, spare, clock):
-    _fail_for_three_teams(hall, box_1, clock)
-    hall.submit()
-    rejudging = hall.submit().job
+def test_a_runner_that_is_held_back_leaves_to_a_spare_only_what_that_takes(one_problem, box_1, spare, clock):
+    _fail_for_three_teams(one_problem, box_1, clock)
+    one_problem.submit()
+    rejudging = one_problem.submit().job
     queue.prioritise(rejudging, Priority.REJUDGE, by="user:1", reason="later")
     seen(spare)
 
@@ -308,20 +308,20 @@ def test_a_runner_that_is_held_back_leaves_to_a_spare_only_what_that_takes(hall,
 
 
 @pytest.mark.parametrize("tags", [["spare"], []])
-def test_a_failing_spare_is_held_back_only_while_another_runner_can_take_over(hall, spare, clock, tags):
-    _fail_for_three_teams(hall, spare, clock)
-    jobs = [hall.submit().job for _ in range(2)]
+def test_a_failing_spare_is_held_back_only_while_another_runner_can_take_over(one_problem, spare, clock, tags):
+    _fail_for_three_teams(one_problem, spare, clock)
+    jobs = [one_problem.submit().job for _ in range(2)]
     clock.forward(seconds=60)
     assert claimed(spare).row.id == jobs[0]
 
-    seen(hall.runner("other", tags=tags))
+    seen(one_problem.runner("other", tags=tags))
 
     assert queue.claim(spare) is Nothing.HELD_BACK
 
 
-def test_a_spare_does_not_wait_for_a_runner_that_is_held_back(hall, box_1, spare, clock):
-    _fail_for_three_teams(hall, box_1, clock)
-    job = hall.submit().job
+def test_a_spare_does_not_wait_for_a_runner_that_is_held_back(one_problem, box_1, spare, clock):
+    _fail_for_three_teams(one_problem, box_1, clock)
+    job = one_problem.submit().job
     clock.forward(seconds=60)
     seen(box_1, spare)
     report(claimed(spare), BROKEN)
@@ -344,10 +344,10 @@ def test_a_late_result_on_the_channel_is_still_the_fallbacks(spare, waited, cloc
     equal()
 
 
-def test_a_long_job_of_the_fallbacks_own_gives_way_to_the_pool_that_it_helps(hall, spare, clock):
-    hall.submit(lane=hall.other_lane(pools=["spare"], priority=Priority.JURY))
+def test_a_long_job_of_the_fallbacks_own_gives_way_to_the_pool_that_it_helps(one_problem, spare, clock):
+    one_problem.submit(lane=one_problem.other_lane(pools=["spare"], priority=Priority.JURY))
     long_job = claimed(spare).row
-    hall.submit()
+    one_problem.submit()
     clock.forward(seconds=60)
 
     passing = queue.give_way(long_job.id, token=long_job.token, runner=spare)

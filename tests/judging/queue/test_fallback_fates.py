@@ -40,13 +40,13 @@ HABITS = {
 class Site:
     """The runners by their habits. A fleet replaces the member that its deadly job has killed."""
 
-    def __init__(self, hall, clock, seed, *, own, spares, has_fleet=False):
+    def __init__(self, one_problem, clock, seed, *, own, spares, has_fleet=False):
         self.clock, self.dice = clock, random.Random(seed)
         note_pools(["spare"])
         queue.name_fallback("default", "spare")
-        self.habits = {hall.runner(f"hall-{n}"): habit for n, habit in enumerate(own)}
-        self.habits |= {hall.runner(f"spare-{n}", tags=["spare"]): habit for n, habit in enumerate(spares)}
-        self.jobs = [hall.submit(author=uuid4()).job for _ in range(TEAMS)]
+        self.habits = {one_problem.runner(f"hall-{n}"): habit for n, habit in enumerate(own)}
+        self.habits |= {one_problem.runner(f"spare-{n}", tags=["spare"]): habit for n, habit in enumerate(spares)}
+        self.jobs = [one_problem.submit(author=uuid4()).job for _ in range(TEAMS)]
         self.deadly = self.dice.choice(self.jobs)
         self.fleet = Fleet.add(tags=["spare"]) if has_fleet else None
         self.members = {}
@@ -107,11 +107,11 @@ class Site:
 
 
 @pytest.mark.parametrize("seed", [*range(6), *(pytest.param(seed, marks=pytest.mark.exhaustive) for seed in range(6, 60))])
-def test_no_mix_of_spares_costs_a_job_anything(hall, clock, seed):
+def test_no_mix_of_spares_costs_a_job_anything(one_problem, clock, seed):
     dice = random.Random(seed)
     own = [[], ["broken"], ["broken", "broken"]][seed % 3]
     spares = dice.choices(list(HABITS), k=dice.randint(1, 5))
-    site = Site(hall, clock, seed, own=own, spares=spares, has_fleet=seed % 2)
+    site = Site(one_problem, clock, seed, own=own, spares=spares, has_fleet=seed % 2)
 
     site.play()
 
@@ -122,25 +122,25 @@ def test_no_mix_of_spares_costs_a_job_anything(hall, clock, seed):
         assert site.states()["completed"] == TEAMS - 1
 
 
-def test_eight_broken_spares_blame_no_problem_and_leave_all_to_a_sound_one(hall, clock):
-    site = Site(hall, clock, 0, own=[], spares=["broken"] * 8)
+def test_eight_broken_spares_blame_no_problem_and_leave_all_to_a_sound_one(one_problem, clock):
+    site = Site(one_problem, clock, 0, own=[], spares=["broken"] * 8)
     site.play()
     assert blamed_problems(recent_leases()) == {}
 
-    site.habits[hall.runner("sound", tags=["spare"])] = "sound"
+    site.habits[one_problem.runner("sound", tags=["spare"])] = "sound"
     site.play()
 
     site.check()
     assert site.states() == {"completed": TEAMS}
 
 
-def test_a_job_that_kills_every_member_waits_for_its_own_pool_after_five(hall, clock):
-    site = Site(hall, clock, 0, own=[], spares=[], has_fleet=True)
+def test_a_job_that_kills_every_member_waits_for_its_own_pool_after_five(one_problem, clock):
+    site = Site(one_problem, clock, 0, own=[], spares=[], has_fleet=True)
     site.play()
     site.check()
     assert (site.states(), LeaseToken.objects.filter(job=site.deadly).count()) == ({"completed": TEAMS - 1, "queued": 1}, 5)
 
-    site.habits[hall.runner("hall-1")] = "sound"
+    site.habits[one_problem.runner("hall-1")] = "sound"
     site.play()
 
     assert site.states() == {"completed": TEAMS}

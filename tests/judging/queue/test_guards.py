@@ -63,8 +63,8 @@ def named(refused: BaseException) -> tuple[str | None, str | None]:
         (f"state = 'running', deliveries = 1, fence = 1, {LEASE.replace('60', '-1')}", "job_counts_hold"),
     ],
 )
-def test_the_database_refuses_a_job_that_cannot_be(hall, edit, constraint):
-    receipt = hall.submit()
+def test_the_database_refuses_a_job_that_cannot_be(one_problem, edit, constraint):
+    receipt = one_problem.submit()
 
     with pytest.raises(IntegrityError, match=constraint) as refused:
         edited(f"UPDATE judging_job SET {edit} WHERE id = %s", receipt.job)
@@ -82,8 +82,8 @@ def test_the_database_refuses_a_job_that_cannot_be(hall, edit, constraint):
         ("head_priority = -1", "thread_head_whole"),
     ],
 )
-def test_the_database_refuses_a_thread_that_cannot_be(hall, edit, constraint):
-    hall.submit()
+def test_the_database_refuses_a_thread_that_cannot_be(one_problem, edit, constraint):
+    one_problem.submit()
 
     with pytest.raises(IntegrityError, match=constraint) as refused:
         edited(f"UPDATE judging_thread SET {edit}")
@@ -101,32 +101,32 @@ def test_the_database_refuses_a_thread_that_cannot_be(hall, edit, constraint):
         ("admitted = true", "job_one_started_per_thread"),
     ],
 )
-def test_the_database_refuses_two_of_a_thread_where_one_may_be(hall, edit, constraint):
+def test_the_database_refuses_two_of_a_thread_where_one_may_be(one_problem, edit, constraint):
     for _ in range(2):
-        hall.submit(thread_key="t")
+        one_problem.submit(thread_key="t")
 
     with pytest.raises(IntegrityError, match=constraint):
         edited(f"UPDATE judging_job SET {edit}")
 
 
-def test_the_database_refuses_two_urgent_attempts_at_a_submission_that_wait_unstarted(hall):
-    hall.rejudge(hall.submit(urgent=True).submission, urgent=True)
+def test_the_database_refuses_two_urgent_attempts_at_a_submission_that_wait_unstarted(one_problem):
+    one_problem.rejudge(one_problem.submit(urgent=True).submission, urgent=True)
 
     with pytest.raises(IntegrityError, match="job_one_urgent_waits_per_submission"):
         edited("UPDATE judging_job SET state = 'queued', finished_at = NULL, replaced_by = NULL")
 
 
-def test_the_database_refuses_one_token_twice(hall, box_1):
-    receipts = [hall.submit(), hall.submit()]
+def test_the_database_refuses_one_token_twice(one_problem, box_1):
+    receipts = [one_problem.submit(), one_problem.submit()]
     held = [claimed(box_1) for _ in receipts]
 
     with pytest.raises(IntegrityError, match="job_token_once"):
         edited("UPDATE judging_job SET token = %s WHERE id = %s", held[0].row.token, held[1].row.id)
 
 
-def test_a_row_that_is_not_what_it_was_under_the_lock_is_not_written_over(hall, box_1):
+def test_a_row_that_is_not_what_it_was_under_the_lock_is_not_written_over(one_problem, box_1):
     """The guard of the one writer stops a caller that kept a lock for too long."""
-    hall.submit()
+    one_problem.submit()
     job = claimed(box_1).row
     with transaction.atomic():
         kept = lock_job(job.id)
@@ -146,23 +146,23 @@ def lock_thread_row(thread):
         return lock_thread(thread).thread
 
 
-def test_a_verb_nests_in_no_other_transaction(hall, box_1):
+def test_a_verb_nests_in_no_other_transaction(one_problem, box_1):
     """Its answer must be stored, even if its caller fails next."""
-    receipt = hall.submit()
+    receipt = one_problem.submit()
 
     for verb in (
         lambda: queue.claim(box_1),
         lambda: queue.cancel(receipt.job, by=OPERATOR, reason="no"),
-        hall.submit,
-        lambda: hall.rejudge(receipt.submission),
+        one_problem.submit,
+        lambda: one_problem.rejudge(receipt.submission),
     ):
         with transaction.atomic(), pytest.raises(RuntimeError, match="durable"):
             verb()
 
 
-def test_a_sweep_that_looked_before_a_renewal_leaves_the_lease(hall, box_1, clock, monkeypatch):
+def test_a_sweep_that_looked_before_a_renewal_leaves_the_lease(one_problem, box_1, clock, monkeypatch):
     """The rows it found are checked again under the lock."""
-    hall.submit()
+    one_problem.submit()
     job = claimed(box_1)
     clock.forward(seconds=601)
     looked = reap.find_expired
@@ -179,8 +179,8 @@ def test_a_sweep_that_looked_before_a_renewal_leaves_the_lease(hall, box_1, cloc
     assert stored(job.row.id).token == job.row.token
 
 
-def test_one_bad_row_never_stops_the_sweep(hall, box_1, clock, monkeypatch):
-    receipts = [hall.submit() for _ in range(3)]
+def test_one_bad_row_never_stops_the_sweep(one_problem, box_1, clock, monkeypatch):
+    receipts = [one_problem.submit() for _ in range(3)]
     for _ in receipts:
         claimed(box_1)
     clock.forward(seconds=601)
@@ -213,8 +213,8 @@ def test_the_shipped_clock_goes_on_within_a_transaction(transactional_db):
 
 
 @pytest.mark.parametrize("verb", ["cancelled", "reported"])
-def test_a_verb_that_waited_for_its_thread_reads_the_clock_afterwards(hall, box_1, clock, verb):
-    hall.submit()
+def test_a_verb_that_waited_for_its_thread_reads_the_clock_afterwards(one_problem, box_1, clock, verb):
+    one_problem.submit()
     job = claimed(box_1)
 
     def end():
@@ -236,10 +236,10 @@ def test_a_verb_that_waited_for_its_thread_reads_the_clock_afterwards(hall, box_
 
 
 @pytest.mark.parametrize("wrong", [timedelta(hours=-30), timedelta(hours=30)])
-def test_the_clock_of_a_web_node_decides_nothing(hall, box_1, box_2, clock, wrong):
+def test_the_clock_of_a_web_node_decides_nothing(one_problem, box_1, box_2, clock, wrong):
     """The database is the clock wherever time decides who owns something."""
     with time_machine.travel(datetime.now(UTC) + wrong):
-        receipt = hall.submit()
+        receipt = one_problem.submit()
         job = claimed(box_1)
         assert queue.sweep().lapsed == 0
         assert abs((renew(job, 900).until - clock.now()).total_seconds() - 900) < 60
@@ -249,9 +249,9 @@ def test_the_clock_of_a_web_node_decides_nothing(hall, box_1, box_2, clock, wron
     assert all(abs((record.at - clock.now()).total_seconds()) < 1000 for record in LedgerRecord.objects.all())
 
 
-def test_the_clock_never_runs_back_within_a_thread(hall, box_1, clock):
+def test_the_clock_never_runs_back_within_a_thread(one_problem, box_1, clock):
     """A fail-over to a server whose clock is behind: records keep their order all the same."""
-    hall.submit()
+    one_problem.submit()
     clock.forward(seconds=500)
     job = claimed(box_1)
     clock.reset()
@@ -266,14 +266,14 @@ def test_the_clock_never_runs_back_within_a_thread(hall, box_1, clock):
     assert finished >= began
 
 
-def test_the_clock_never_runs_back_in_a_claim_or_a_report(hall, box_1, clock):
-    receipt = hall.submit()
+def test_the_clock_never_runs_back_in_a_claim_or_a_report(one_problem, box_1, clock):
+    receipt = one_problem.submit()
     clock.forward(seconds=500)
-    hall.rejudge(receipt.submission)
+    one_problem.rejudge(receipt.submission)
     clock.reset()
     job = claimed(box_1)
     clock.forward(seconds=500)
-    hall.rejudge(receipt.submission)
+    one_problem.rejudge(receipt.submission)
     clock.reset()
     report(job)
 

@@ -14,7 +14,7 @@ from judging import queue
 from judging.errors import JobStateWrong, LeaseStale, NotFound
 from judging.models import Job, Result, Submission
 from judging.queue import ClaimedJob
-from tests.support.queue import ACCEPTED, BROKEN, OPERATOR, Hall, claimed, release, report, stored
+from tests.support.queue import ACCEPTED, BROKEN, OPERATOR, OneProblem, claimed, release, report, stored
 from tests.support.soundness import assert_sound
 
 pytestmark = pytest.mark.quick
@@ -22,9 +22,9 @@ pytestmark = pytest.mark.quick
 CONTESTANTS, TRIES, RUNNERS, WITHDRAWN = 12, 5, 12, 5
 
 
-def test_a_cancelled_rejudge_leaves_a_waiting_submission_waiting(hall, box_1):
-    receipt = hall.submit()
-    urgent = hall.rejudge(receipt.submission, urgent=True)
+def test_a_cancelled_rejudge_leaves_a_waiting_submission_waiting(one_problem, box_1):
+    receipt = one_problem.submit()
+    urgent = one_problem.rejudge(receipt.submission, urgent=True)
     instead = queue.cancel(urgent, by=OPERATOR, reason="not needed")
 
     job = claimed(box_1)
@@ -33,8 +33,8 @@ def test_a_cancelled_rejudge_leaves_a_waiting_submission_waiting(hall, box_1):
     assert queue.claim(box_1) is queue.Nothing.WANT_OF_WORK
 
 
-def test_a_cancelled_job_that_had_replaced_nothing_is_not_judged(hall, box_1):
-    receipt = hall.submit()
+def test_a_cancelled_job_that_had_replaced_nothing_is_not_judged(one_problem, box_1):
+    receipt = one_problem.submit()
 
     assert queue.cancel(receipt.job, by=OPERATOR, reason="it hangs") is None
     assert queue.claim(box_1) is queue.Nothing.WANT_OF_WORK
@@ -43,16 +43,16 @@ def test_a_cancelled_job_that_had_replaced_nothing_is_not_judged(hall, box_1):
 class Contest:
     """One problem, where each contestant's tries are judged in order. What each part does is drawn from the seed."""
 
-    def __init__(self, hall: Hall, seed: int) -> None:
-        self.hall, self.seed = hall, seed
-        self.runners = [hall.runner(f"box {n}") for n in range(RUNNERS)]
+    def __init__(self, one_problem: OneProblem, seed: int) -> None:
+        self.one_problem, self.seed = one_problem, seed
+        self.runners = [one_problem.runner(f"box {n}") for n in range(RUNNERS)]
         self.submitted = threading.Event()
 
     def send(self) -> None:
         """All tries of all contestants, in a random order."""
         dice = random.Random(f"{self.seed} contestants")
         for who in dice.sample(range(CONTESTANTS * TRIES), CONTESTANTS * TRIES):
-            self.hall.submit(thread_key=f"contestant:{who % CONTESTANTS}")
+            self.one_problem.submit(thread_key=f"contestant:{who % CONTESTANTS}")
         self.submitted.set()
 
     def judge(self, runner: UUID) -> None:
@@ -75,7 +75,7 @@ class Contest:
             if not submissions:
                 continue
             chosen = dice.choice(submissions)
-            again = self.hall.rejudge(chosen, urgent=True)
+            again = self.one_problem.rejudge(chosen, urgent=True)
             if dice.random() < 0.3:
                 _try(partial(queue.cancel, again, by=OPERATOR, reason="not needed"))
             if withdrawn < WITHDRAWN and dice.random() < 0.1:
@@ -98,8 +98,8 @@ def _try(act: Callable[[], object]) -> None:
         return
 
 
-def everything_gets_its_verdict(hall: Hall, seed: int) -> None:
-    contest = Contest(hall, seed)
+def everything_gets_its_verdict(one_problem: OneProblem, seed: int) -> None:
+    contest = Contest(one_problem, seed)
     acts: list[Callable[[], None]] = [contest.send, contest.operate, *(partial(contest.judge, box) for box in contest.runners)]
 
     def run(act: Callable[[], None]) -> None:
@@ -120,5 +120,5 @@ def everything_gets_its_verdict(hall: Hall, seed: int) -> None:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(1, 7))
-def test_whatever_operators_do_everything_accepted_gets_a_verdict(hall, seed):
-    everything_gets_its_verdict(hall, seed)
+def test_whatever_operators_do_everything_accepted_gets_a_verdict(one_problem, seed):
+    everything_gets_its_verdict(one_problem, seed)

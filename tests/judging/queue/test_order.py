@@ -18,13 +18,13 @@ submit = importlib.import_module("judging.queue.submit")
 
 
 @pytest.mark.parametrize("thread", [None, "contestant:1"])
-def test_what_was_accepted_before_the_clock_stepped_back_is_judged_first(hall, box_1, clock, monkeypatch, thread):
+def test_what_was_accepted_before_the_clock_stepped_back_is_judged_first(one_problem, box_1, clock, monkeypatch, thread):
     """The ids of jobs sort by the clock of a web server, which may step back with the database's."""
     ids = sorted((new_id() for _ in range(3)), reverse=True)
     monkeypatch.setattr(submit, "new_id", iter(ids).__next__)
     jobs = []
     for _ in ids:
-        jobs.append(hall.submit(thread_key=thread).job)
+        jobs.append(one_problem.submit(thread_key=thread).job)
         clock.forward(hours=-1)
 
     assert judged(box_1, 3) == jobs == ids
@@ -41,11 +41,11 @@ def judged(box, count: int) -> list[UUID]:
     return handed
 
 
-def test_who_sends_many_at_once_lets_one_of_everybody_else_pass_between_two(hall, box_1):
+def test_who_sends_many_at_once_lets_one_of_everybody_else_pass_between_two(one_problem, box_1):
     """Each job has a number of its own, at the same distance, if they come one after the other or together."""
     busy, rivals = new_id(), 4
-    many = {receipt.job for receipt in in_threads(*[partial(hall.submit, author=busy, rivals=rivals)] * 8)}
-    once, twice = ([hall.submit(author=new_id(), rivals=rivals).job for _ in range(3)] for _ in range(2))
+    many = {receipt.job for receipt in in_threads(*[partial(one_problem.submit, author=busy, rivals=rivals)] * 8)}
+    once, twice = ([one_problem.submit(author=new_id(), rivals=rivals).job for _ in range(3)] for _ in range(2))
 
     order = judged(box_1, 14)
     assert [order.index(job) for job in (*once, *twice)] == [1, 2, 3, 5, 6, 7]
@@ -53,32 +53,32 @@ def test_who_sends_many_at_once_lets_one_of_everybody_else_pass_between_two(hall
     equal()
 
 
-def test_who_waits_for_nothing_is_served_as_everybody_else(hall, box_1):
+def test_who_waits_for_nothing_is_served_as_everybody_else(one_problem, box_1):
     """Earlier submissions that are judged cost a team no place."""
     often, other = new_id(), new_id()
     for _ in range(5):
-        hall.submit(author=often, rivals=4)
+        one_problem.submit(author=often, rivals=4)
         judged(box_1, 1)
-    jobs = [hall.submit(author=who, rivals=4).job for who in (often, other)]
+    jobs = [one_problem.submit(author=who, rivals=4).job for who in (often, other)]
 
     assert judged(box_1, 2) == jobs
 
 
-def test_a_rejudge_goes_behind_what_waits_in_its_thread(hall, box_1):
+def test_a_rejudge_goes_behind_what_waits_in_its_thread(one_problem, box_1):
     author = new_id()
-    tries = [hall.submit(author=author, rivals=4, thread_key="contestant:1") for _ in range(3)]
+    tries = [one_problem.submit(author=author, rivals=4, thread_key="contestant:1") for _ in range(3)]
     judged(box_1, 1)
-    again = hall.rejudge(tries[0].submission, priority=Priority.CONTEST)
+    again = one_problem.rejudge(tries[0].submission, priority=Priority.CONTEST)
 
     assert judged(box_1, 3) == [tries[1].job, tries[2].job, again]
     equal()
 
 
 @pytest.mark.parametrize("is_judged_first", [False, True])
-def test_a_team_that_sends_one_at_a_time_passes_each_waiting_job_once(hall, box_1, is_judged_first):
+def test_a_team_that_sends_one_at_a_time_passes_each_waiting_job_once(one_problem, box_1, is_judged_first):
     ada, bob = new_id(), new_id()
-    of_ada = [hall.submit(author=ada, rivals=12).job for _ in range(3)]
-    hall.submit(author=bob, rivals=12)
+    of_ada = [one_problem.submit(author=ada, rivals=12).job for _ in range(3)]
+    one_problem.submit(author=bob, rivals=12)
 
     order = ""
     for _ in range(6):
@@ -87,7 +87,7 @@ def test_a_team_that_sends_one_at_a_time_passes_each_waiting_job_once(hall, box_
         if is_judged_first:
             report(job)
         if order.endswith("B"):
-            hall.submit(author=bob, rivals=12)
+            one_problem.submit(author=bob, rivals=12)
         if not is_judged_first:
             report(job)
 

@@ -23,9 +23,9 @@ from tests.support.reading import attributes
 
 
 @pytest.fixture
-def boxes(hall):
+def boxes(one_problem):
     """Four connected runners."""
-    made = [hall.runner(f"box {n}") for n in range(4)]
+    made = [one_problem.runner(f"box {n}") for n in range(4)]
     greet(*made)
     return made
 
@@ -35,9 +35,9 @@ def greet(*boxes):
         seen(Bearer(Runner(id=box), 0, None), address=None)
 
 
-def fail(hall, broken, *others, judged_by=None):
+def fail(one_problem, broken, *others, judged_by=None):
     """One job that these runners fail at, one after the other, and another judges."""
-    hall.submit(author=uuid4())
+    one_problem.submit(author=uuid4())
     for box in (broken, *others):
         report(claimed(box), BROKEN)
     if judged_by is not None:
@@ -48,9 +48,9 @@ def paused():
     return list(Runner.objects.exclude(paused_at=None).values_list("name", flat=True))
 
 
-def test_a_runner_is_paused_at_the_third_job_that_it_fails_and_another_judges(hall, boxes):
+def test_a_runner_is_paused_at_the_third_job_that_it_fails_and_another_judges(one_problem, boxes):
     for expected in ([], [], ["box 0"]):
-        fail(hall, boxes[0], judged_by=boxes[1])
+        fail(one_problem, boxes[0], judged_by=boxes[1])
         queue.sweep()
         assert paused() == expected
 
@@ -63,9 +63,9 @@ def test_a_runner_is_paused_at_the_third_job_that_it_fails_and_another_judges(ha
     "reason",
     ["the judge a.py:judge crashed: killed", "this runner has no toolchain for 'java'"],
 )
-def test_what_teams_can_cause_on_one_runner_does_not_pause_it(hall, boxes, reason):
+def test_what_teams_can_cause_on_one_runner_does_not_pause_it(one_problem, boxes, reason):
     for _ in range(3):
-        hall.submit(author=uuid4())
+        one_problem.submit(author=uuid4())
         report(claimed(boxes[0]), Report(infrastructure_failure=True, failure_reason=reason))
         report(claimed(boxes[1]))
 
@@ -84,15 +84,15 @@ def fail_on_channel(box, *, output=None):
     return True
 
 
-def send(hall, count, team=None):
+def send(one_problem, count, team=None):
     for _ in range(count):
-        hall.submit(author=team or uuid4())
+        one_problem.submit(author=team or uuid4())
 
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("output", [None, b'{"results":[]}'])
-def test_a_broken_channel_runner_fails_three_of_thirty_and_its_alert_rejudges_them(hall, boxes, clock, output):
-    send(hall, 32)
+def test_a_broken_channel_runner_fails_three_of_thirty_and_its_alert_rejudges_them(one_problem, boxes, clock, output):
+    send(one_problem, 32)
     # Stray failures of sound runners, which neither hide the broken one nor are rejudged with its jobs.
     assert fail_on_channel(boxes[1])
     assert fail_on_channel(boxes[2])
@@ -118,8 +118,8 @@ def test_a_broken_channel_runner_fails_three_of_thirty_and_its_alert_rejudges_th
 
 
 @pytest.mark.exhaustive
-def test_a_broken_problem_pauses_no_runner_and_none_waits_for_another(hall, boxes):
-    send(hall, 20)
+def test_a_broken_problem_pauses_no_runner_and_none_waits_for_another(one_problem, boxes):
+    send(one_problem, 20)
     while [box for box in boxes if fail_on_channel(box)]:
         queue.sweep()
 
@@ -128,9 +128,9 @@ def test_a_broken_problem_pauses_no_runner_and_none_waits_for_another(hall, boxe
 
 
 @pytest.mark.parametrize("fault", ["no verdict", "out of time", "the judge raises"])
-def test_three_teams_programs_pause_no_sound_runner(hall, boxes, clock, fault):
+def test_three_teams_programs_pause_no_sound_runner(one_problem, boxes, clock, fault):
     Problem.objects.update(max_deliveries=1, timeout_seconds=2)
-    send(hall, 8)
+    send(one_problem, 8)
     for _ in range(3):
         if fault == "no verdict":
             assert fail_on_channel(boxes[0], output=b'{"results":[{"exit_code":137}]}')
@@ -148,9 +148,9 @@ def test_three_teams_programs_pause_no_sound_runner(hall, boxes, clock, fault):
     assert "given-up" in {alert.kind.name for alert in current_alerts()}
 
 
-def test_one_teams_programs_neither_hold_back_nor_pause_a_runner(hall, boxes):
-    send(hall, 4, team=uuid4())
-    send(hall, 5)
+def test_one_teams_programs_neither_hold_back_nor_pause_a_runner(one_problem, boxes):
+    send(one_problem, 4, team=uuid4())
+    send(one_problem, 5)
     assert all(fail_on_channel(boxes[0]) for _ in range(4))
     for _ in range(5):
         report(claimed(boxes[1]))
@@ -158,8 +158,8 @@ def test_one_teams_programs_neither_hold_back_nor_pause_a_runner(hall, boxes):
     assert queue.sweep().paused == 0
 
 
-def test_a_runner_is_held_back_for_five_minutes_from_that_problem_only(hall, boxes, clock):
-    send(hall, 5)
+def test_a_runner_is_held_back_for_five_minutes_from_that_problem_only(one_problem, boxes, clock):
+    send(one_problem, 5)
     while fail_on_channel(boxes[0]):
         pass
     other_problem = factories.submission()
@@ -174,8 +174,8 @@ def test_a_runner_is_held_back_for_five_minutes_from_that_problem_only(hall, box
     assert queue.sweep().paused == 0
 
 
-def test_a_runner_that_is_held_back_is_named_and_its_waiting_claim_looks_again(hall, boxes):
-    send(hall, 4)
+def test_a_runner_that_is_held_back_is_named_and_its_waiting_claim_looks_again(one_problem, boxes):
+    send(one_problem, 4)
     while fail_on_channel(boxes[0]):
         pass
 
@@ -184,8 +184,8 @@ def test_a_runner_that_is_held_back_is_named_and_its_waiting_claim_looks_again(h
     assert queue.claim(boxes[0]).ends_unannounced
 
 
-def test_a_runner_that_is_broken_for_one_problem_is_paused(hall, boxes):
-    send(hall, 8)
+def test_a_runner_that_is_broken_for_one_problem_is_paused(one_problem, boxes):
+    send(one_problem, 8)
     while fail_on_channel(boxes[0]):
         pass
     factories.submission()
@@ -196,9 +196,9 @@ def test_a_runner_that_is_broken_for_one_problem_is_paused(hall, boxes):
     assert queue.sweep().paused == 1
 
 
-def test_failures_at_three_problems_with_verdicts_between_are_no_row(hall, boxes):
+def test_failures_at_three_problems_with_verdicts_between_are_no_row(one_problem, boxes):
     for _ in range(3):
-        hall.submit()
+        one_problem.submit()
         report(claimed(boxes[0]))
         factories.submission(author=uuid4())
         assert fail_on_channel(boxes[0])
@@ -206,7 +206,7 @@ def test_failures_at_three_problems_with_verdicts_between_are_no_row(hall, boxes
     assert queue.claim(boxes[0]) is Nothing.WANT_OF_WORK
 
 
-def test_a_runner_that_fails_everything_without_witnesses_is_red_and_not_paused(hall, boxes):
+def test_a_runner_that_fails_everything_without_witnesses_is_red_and_not_paused(one_problem, boxes):
     for _ in range(3):
         factories.submission(author=uuid4())
         assert fail_on_channel(boxes[0])
@@ -217,8 +217,8 @@ def test_a_runner_that_fails_everything_without_witnesses_is_red_and_not_paused(
     assert str(alert.dialog).endswith(f"/judge-given-up/?runner={boxes[0]}")
 
 
-def test_leases_that_expire_together_are_no_row(hall, boxes, clock):
-    send(hall, 4)
+def test_leases_that_expire_together_are_no_row(one_problem, boxes, clock):
+    send(one_problem, 4)
     for _ in range(3):
         claimed(boxes[0], lease_seconds=60)
     clock.forward(seconds=61)
@@ -231,31 +231,31 @@ def test_leases_that_expire_together_are_no_row(hall, boxes, clock):
     assert isinstance(queue.claim(boxes[0]), ClaimedJob)
 
 
-def test_the_only_runner_of_a_pool_is_named_and_not_paused(hall, boxes):
-    hall.other_lane(pools=["finals"])
+def test_the_only_runner_of_a_pool_is_named_and_not_paused(one_problem, boxes):
+    one_problem.other_lane(pools=["finals"])
     queue.retag(boxes[0], tags=["default", "finals"])
     for _ in range(3):
-        fail(hall, boxes[0], judged_by=boxes[1])
+        fail(one_problem, boxes[0], judged_by=boxes[1])
 
     assert queue.sweep().paused == 0
     assert [alert.kind.name for alert in current_alerts()] == ["failing"]
 
 
 @pytest.mark.parametrize("case", ["nobody judged them", "others failed too", "it judges most", "long ago", "released"])
-def test_a_runner_that_is_not_to_blame_goes_on(hall, boxes, clock, case):
+def test_a_runner_that_is_not_to_blame_goes_on(one_problem, boxes, clock, case):
     for _ in range(3):
         if case == "nobody judged them":
-            fail(hall, boxes[0])
+            fail(one_problem, boxes[0])
         elif case == "others failed too":
-            fail(hall, *boxes[:2], judged_by=boxes[2])
+            fail(one_problem, *boxes[:2], judged_by=boxes[2])
         elif case == "released":
-            hall.submit(author=uuid4())
+            one_problem.submit(author=uuid4())
             release(claimed(boxes[0]))
             report(claimed(boxes[1]))
         else:
-            fail(hall, boxes[0], judged_by=boxes[1])
+            fail(one_problem, boxes[0], judged_by=boxes[1])
         if case == "it judges most":
-            hall.submit()
+            one_problem.submit()
             report(claimed(boxes[0]))
     if case == "long ago":
         clock.forward(hours=2)
@@ -266,36 +266,36 @@ def test_a_runner_that_is_not_to_blame_goes_on(hall, boxes, clock, case):
     assert paused() == []
 
 
-def test_half_of_the_connected_runners_always_go_on(hall, boxes):
+def test_half_of_the_connected_runners_always_go_on(one_problem, boxes):
     """A fault that most runners show is not the fault of one machine."""
     for broken in boxes[:3]:
         for _ in range(3):
-            fail(hall, broken, judged_by=boxes[3])
+            fail(one_problem, broken, judged_by=boxes[3])
 
     queue.sweep()
 
     assert len(paused()) == 2
 
 
-def test_a_resumed_runner_begins_anew(hall, boxes):
+def test_a_resumed_runner_begins_anew(one_problem, boxes):
     for _ in range(3):
-        fail(hall, boxes[0], judged_by=boxes[1])
+        fail(one_problem, boxes[0], judged_by=boxes[1])
     queue.sweep()
     queue.resume_runner(boxes[0])
-    fail(hall, boxes[0], judged_by=boxes[1])
+    fail(one_problem, boxes[0], judged_by=boxes[1])
 
     assert queue.sweep().paused == 0
     assert paused() == []
     for _ in range(2):
-        fail(hall, boxes[0], judged_by=boxes[1])
+        fail(one_problem, boxes[0], judged_by=boxes[1])
     assert queue.sweep().paused == 1
 
 
 @pytest.mark.exhaustive
-def test_one_broken_runner_of_four_fails_no_submission_and_is_paused(hall, boxes, clock):
+def test_one_broken_runner_of_four_fails_no_submission_and_is_paused(one_problem, boxes, clock):
     """The broken one is the fastest: it fails at once what takes the others a moment."""
     for _ in range(200):
-        hall.submit(author=uuid4())
+        one_problem.submit(author=uuid4())
 
     def judge(box):
         try:
@@ -322,11 +322,11 @@ def test_one_broken_runner_of_four_fails_no_submission_and_is_paused(hall, boxes
     assert paused() == ["box 0"]
 
 
-def test_a_runner_of_another_version_is_asked_before_a_job_is_given_up_as_unjudgeable(hall, boxes):
+def test_a_runner_of_another_version_is_asked_before_a_job_is_given_up_as_unjudgeable(one_problem, boxes):
     """An old runner does not know a language that newer ones know."""
     unknown = Report(infrastructure_failure=True, unjudgeable=True, failure_reason="This runner knows no Zig.")
     Runner.objects.filter(id=boxes[3]).update(version="2.0")
-    known, nowhere = hall.submit().job, hall.submit().job
+    known, nowhere = one_problem.submit().job, one_problem.submit().job
 
     assert report(claimed(boxes[0]), unknown).state == "queued"
     assert report(claimed(boxes[0]), unknown).state == "queued"

@@ -31,28 +31,28 @@ def kept(line) -> list[str]:
     return [statement.split("judge_")[1].split("(")[0] if "judge_" in statement else statement for (statement,) in found]
 
 
-def a_life(hall, runner) -> None:
+def a_life(one_problem, runner) -> None:
     """A job's life: claimed, renewed, reported."""
-    hall.submit()
+    one_problem.submit()
     job = claimed(runner)
     queue.renew(job.row.id, token=job.row.token, runner=runner, lease_seconds=900)
     report(job, Report(verdict="Accepted", score=1.0))
 
 
-def test_the_hot_statements_are_prepared_once(hall, box_1, fresh):
-    a_life(hall, box_1)
+def test_the_hot_statements_are_prepared_once(one_problem, box_1, fresh):
+    a_life(one_problem, box_1)
     # One is kept again for values of other types: a lock by thread or by job, a write with an id or none.
     once = kept(fresh)
 
     for _ in range(3):
-        a_life(hall, box_1)
+        a_life(one_problem, box_1)
 
     assert set(once) >= {"lock", "place", "write", "pick"}
     assert kept(fresh) == once
 
 
-def test_after_a_refusal_the_statements_are_parsed_again(hall, box_1, fresh):
-    hall.submit()
+def test_after_a_refusal_the_statements_are_parsed_again(one_problem, box_1, fresh):
+    one_problem.submit()
     job = claimed(box_1)
     assert "pick" in kept(fresh)
 
@@ -64,10 +64,10 @@ def test_after_a_refusal_the_statements_are_parsed_again(hall, box_1, fresh):
     assert {"lock", "write"} <= set(kept(fresh))
 
 
-def test_a_sweep_leaves_no_statement_for_each_number_of_leases(hall, box_1, fresh, clock):
+def test_a_sweep_leaves_no_statement_for_each_number_of_leases(one_problem, box_1, fresh, clock):
     def swept(leases):
         for _ in range(leases):
-            hall.submit()
+            one_problem.submit()
         for _ in range(leases):
             claimed(box_1)
         clock.forward(hours=2)
@@ -82,10 +82,10 @@ def test_a_sweep_leaves_no_statement_for_each_number_of_leases(hall, box_1, fres
     assert [swept(leases) for leases in (2, 3, 4)] == [first] * 3
 
 
-def test_behind_a_pooler_nothing_is_prepared(hall, box_1, fresh):
+def test_behind_a_pooler_nothing_is_prepared(one_problem, box_1, fresh):
     fresh.prepare_threshold = None
 
-    a_life(hall, box_1)
+    a_life(one_problem, box_1)
 
     assert kept(fresh) == []
 
@@ -98,21 +98,21 @@ def test_the_pooler_is_told_of_in_the_environment(monkeypatch, pooler, threshold
 
 
 @pytest.mark.parametrize("how", [b"DEALLOCATE ALL", b"DISCARD ALL"])
-def test_a_server_that_forgot_its_statements_costs_one_call_at_most(hall, box_1, fresh, how):
+def test_a_server_that_forgot_its_statements_costs_one_call_at_most(one_problem, box_1, fresh, how):
     """A pooler resets a connection past psycopg, which goes on using the names."""
-    a_life(hall, box_1)
-    hall.submit()
+    a_life(one_problem, box_1)
+    one_problem.submit()
     fresh.pgconn.exec_(how)
 
     # Inside a transaction the statement cannot be repeated, so the caller tries again.
     with pytest.raises(StorageBusy):
         queue.claim(box_1)
     claimed(box_1)
-    a_life(hall, box_1)
+    a_life(one_problem, box_1)
 
 
-def test_a_function_that_answers_another_type_by_now_costs_one_call_at_most(hall, box_1, fresh):
-    a_life(hall, box_1)
+def test_a_function_that_answers_another_type_by_now_costs_one_call_at_most(one_problem, box_1, fresh):
+    a_life(one_problem, box_1)
     definition = fresh.execute("SELECT pg_get_functiondef('judge_job_documents'::regproc)").fetchone()[0]
     assert definition.count("package_sha256 character varying") == 1
     changed = definition.replace("package_sha256 character varying", "package_sha256 text")
@@ -127,7 +127,7 @@ def test_a_function_that_answers_another_type_by_now_costs_one_call_at_most(hall
 
         with pytest.raises(StorageBusy):
             queue.claim(box_1)
-        a_life(hall, box_1)
+        a_life(one_problem, box_1)
     finally:
         with psycopg.connect(dsn, autocommit=True) as other, other.transaction():
             other.execute(f"DROP FUNCTION {signature}")

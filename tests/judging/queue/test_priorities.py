@@ -9,15 +9,15 @@ from tests.support.queue import OPERATOR, claimed, report
 
 
 @pytest.mark.quick
-def test_a_job_moved_to_another_class_goes_by_it_at_once(hall, box_1):
-    first, second = hall.submit(), hall.submit()
+def test_a_job_moved_to_another_class_goes_by_it_at_once(one_problem, box_1):
+    first, second = one_problem.submit(), one_problem.submit()
     queue.prioritise(first.job, Priority.JURY, by=OPERATOR, reason="not now")
 
     assert [claimed(box_1).row.id for _ in range(2)] == [second.job, first.job]
 
 
-def test_a_finished_job_has_no_class_to_change(hall, box_1):
-    receipt = hall.submit()
+def test_a_finished_job_has_no_class_to_change(one_problem, box_1):
+    receipt = one_problem.submit()
     report(claimed(box_1))
 
     with pytest.raises(JobStateWrong):

@@ -24,10 +24,10 @@ def pages_with_secret(role, work, sent) -> list[str]:
     return [address for address, answer in answers.items() if SECRET in answer.content.decode()]
 
 
-def test_a_reported_error_goes_to_the_log(hall):
+def test_a_reported_error_goes_to_the_log(one_problem):
     work = factories.work(problem_type="rides@1", cap=2)
     sent = factories.submission(work)
-    box = hall.runner(problem_types=["rides@1"], product="a script")
+    box = one_problem.runner(problem_types=["rides@1"], product="a script")
     own_log = factories.stored_file(b"begun", uploaded_by=box)
 
     for attached in ((), (("log", own_log.id),)):
@@ -44,10 +44,10 @@ def test_a_reported_error_goes_to_the_log(hall):
         assert log.read().decode() == SECRET
 
 
-def test_an_error_on_the_channel_stays_in_the_output(hall):
+def test_an_error_on_the_channel_stays_in_the_output(one_problem):
     work = factories.work(problem_type="image@1")
     sent = factories.submission(work)
-    box = hall.runner(problem_types=["image@1"], product="")
+    box = one_problem.runner(problem_types=["image@1"], product="")
     token = queue.claim_on_channel(box).row.token
 
     queue.fail(sent.job, runner=box, token=token, output=document([], SECRET), error=SECRET)
@@ -57,14 +57,14 @@ def test_an_error_on_the_channel_stays_in_the_output(hall):
     assert len(pages_with_secret("administrator", work, sent)) == 3
 
 
-def test_the_servers_own_reason_stays_public(hall):
+def test_the_servers_own_reason_stays_public(one_problem):
     sent = factories.submission(factories.work(problem_type="image@1"))
-    box = hall.runner(problem_types=["image@1"], product="")
+    box = one_problem.runner(problem_types=["image@1"], product="")
 
     assert public_reason(TOO_MUCH_OUTPUT, job=sent.job, runner=box) == TOO_MUCH_OUTPUT
 
 
-def test_an_observer_reads_no_reason_beside_a_verdict(hall, box_1):
+def test_an_observer_reads_no_reason_beside_a_verdict(one_problem, box_1):
     work = factories.work()
     sent = factories.submission(work)
     report(claimed(box_1), Report(verdict="Wrong answer", failure_reason=SECRET))

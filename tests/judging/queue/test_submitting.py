@@ -13,20 +13,20 @@ from tests.support.queue import claimed, report
 pytestmark = pytest.mark.quick
 
 
-def test_a_retry_under_the_same_key_gets_the_first_receipt(hall):
-    first = hall.submit(key="k", scope="participant:1")
-    again = hall.submit(key="k", scope="participant:1")
+def test_a_retry_under_the_same_key_gets_the_first_receipt(one_problem):
+    first = one_problem.submit(key="k", scope="participant:1")
+    again = one_problem.submit(key="k", scope="participant:1")
 
     assert (again.submission, again.job, again.existing) == (first.submission, first.job, True)
     assert Job.objects.count() == 1
 
 
-def test_the_answer_to_a_retry_waits_for_the_standby_as_the_first_one_did(hall):
+def test_the_answer_to_a_retry_waits_for_the_standby_as_the_first_one_did(one_problem):
     """Only a transaction that writes waits for it, so the retry locks the ticket that it repeats."""
-    hall.submit(key="k")
+    one_problem.submit(key="k")
     assert _locker() == "0"
 
-    hall.submit(key="k")
+    one_problem.submit(key="k")
 
     assert _locker() != "0"
 
@@ -38,11 +38,11 @@ def _locker() -> str:
         return cursor.fetchone()[0]
 
 
-def test_a_retry_after_it_was_judged_gets_the_old_receipt(hall, box_1):
-    first = hall.submit(key="k")
+def test_a_retry_after_it_was_judged_gets_the_old_receipt(one_problem, box_1):
+    first = one_problem.submit(key="k")
     report(claimed(box_1))
 
-    assert hall.submit(key="k").job == first.job
+    assert one_problem.submit(key="k").job == first.job
 
 
 @pytest.mark.parametrize(
@@ -55,33 +55,33 @@ def test_a_retry_after_it_was_judged_gets_the_old_receipt(hall, box_1):
         {"thread_key": "contestant:1"},
     ],
 )
-def test_another_content_under_a_used_key_is_refused_and_leaves_nothing(hall, changed):
-    hall.submit(key="k")
+def test_another_content_under_a_used_key_is_refused_and_leaves_nothing(one_problem, changed):
+    one_problem.submit(key="k")
 
     with pytest.raises(KeyReused):
-        hall.submit(key="k", **changed)
+        one_problem.submit(key="k", **changed)
     assert (Job.objects.count(), Submission.objects.count(), Thread.objects.count()) == (1, 1, 1)
     assert not SubmissionFile.objects.exists()
 
 
 @pytest.mark.parametrize("other", [{"scope": "participant:2"}, {"organization": new_id()}])
-def test_the_same_key_elsewhere_is_another_key(hall, other):
-    first = hall.submit(key="k", scope="participant:1")
+def test_the_same_key_elsewhere_is_another_key(one_problem, other):
+    first = one_problem.submit(key="k", scope="participant:1")
 
-    assert hall.submit(**{"key": "k", "scope": "participant:1"} | other).job != first.job
+    assert one_problem.submit(**{"key": "k", "scope": "participant:1"} | other).job != first.job
 
 
-def test_only_if_idle_is_refused_while_anything_of_the_thread_is_open(hall, box_1):
-    hall.submit(thread_key="contestant:1")
+def test_only_if_idle_is_refused_while_anything_of_the_thread_is_open(one_problem, box_1):
+    one_problem.submit(thread_key="contestant:1")
     with pytest.raises(SubmissionBusy):
-        hall.submit(thread_key="contestant:1", only_if_idle=True)
+        one_problem.submit(thread_key="contestant:1", only_if_idle=True)
     report(claimed(box_1))
 
-    assert hall.submit(thread_key="contestant:1", only_if_idle=True)
+    assert one_problem.submit(thread_key="contestant:1", only_if_idle=True)
 
 
-def test_a_coarse_thread_is_judged_in_order_one_at_a_time(hall, box_1, box_2):
-    tries = [hall.submit(thread_key="contestant:1") for _ in range(3)]
+def test_a_coarse_thread_is_judged_in_order_one_at_a_time(one_problem, box_1, box_2):
+    tries = [one_problem.submit(thread_key="contestant:1") for _ in range(3)]
     first = claimed(box_1)
 
     assert first.row.id == tries[0].job
@@ -90,11 +90,11 @@ def test_a_coarse_thread_is_judged_in_order_one_at_a_time(hall, box_1, box_2):
     assert claimed(box_2).row.id == tries[1].job
 
 
-def test_an_urgent_rejudge_of_one_try_ends_no_other_try_of_its_contestant(hall, box_1):
-    first, second, third = (hall.submit(thread_key="contestant:1") for _ in range(3))
+def test_an_urgent_rejudge_of_one_try_ends_no_other_try_of_its_contestant(one_problem, box_1):
+    first, second, third = (one_problem.submit(thread_key="contestant:1") for _ in range(3))
     held = claimed(box_1)
-    again = hall.rejudge(first.submission, urgent=True)
-    urgent = hall.submit(thread_key="contestant:1", urgent=True)
+    again = one_problem.rejudge(first.submission, urgent=True)
+    urgent = one_problem.submit(thread_key="contestant:1", urgent=True)
     report(held)
 
     assert [report(claimed(box_1)).state for _ in range(4)] == ["completed"] * 4
@@ -102,6 +102,6 @@ def test_an_urgent_rejudge_of_one_try_ends_no_other_try_of_its_contestant(hall, 
     assert list(judged) == [first.job, again, urgent.job, second.job, third.job]
 
 
-def test_a_rejudge_of_an_unknown_submission_is_not_found(hall):
+def test_a_rejudge_of_an_unknown_submission_is_not_found(one_problem):
     with pytest.raises(NotFound):
-        hall.rejudge(new_id())
+        one_problem.rejudge(new_id())

@@ -73,7 +73,7 @@ from tests.support import queue as verbs
 from tests.support.contest_api import Tool
 from tests.support.fleets import Fleet
 from tests.support.open_forms import OpenForm
-from tests.support.opinions import Hall
+from tests.support.opinions import OpinionSite
 from tests.support.own_types import GOLF
 from tests.support.rankings import grades_of, ranking_of
 from tests.support.tasks import run_tasks
@@ -472,7 +472,7 @@ solved_warmest(newcomer, practice)
 # A runner accepts everything. Two others confirm one of its verdicts, and prove the other wrong.
 checked = new_class("checked", opens_at=march(18), closes_at=None)
 sums = dropped(Round.objects.create(activity=checked, title="Sums"), "sums.zip", runs.SUM)
-hall = Hall(SimpleNamespace(problem=sums.assignment, ada=pupil(checked, "wagtails", "Wagtails")))
+hall = OpinionSite(SimpleNamespace(problem=sums.assignment, ada=pupil(checked, "wagtails", "Wagtails")))
 lenient = hall.runner("lenient", lambda _: "Accepted")
 witnesses = [hall.runner(name, sound_verdict) for name in ("lab-1", "lab-2")]
 confirmed, disputed = hall.judged(lenient, "right"), hall.judged(lenient, "wrong")
