@@ -10,7 +10,7 @@ from django.db.models import Q
 from contests.models import Participant, Publication
 from contests.registry import ERASING
 from contests.standings.reports import needed_reports
-from judging.models import LedgerRecord, Result, Submission
+from judging.models import LedgerReason, LedgerRecord, Result, Submission
 
 UNSALTED = 1
 """The version of the records that releases up to 0.3.1 wrote."""
@@ -65,4 +65,6 @@ def _count_reasons(contests: list[UUID], threads: set[UUID], submissions: list[s
     by_hand = Q(v=UNSALTED, thread__in=contests, data__table="manual_verdict", data__now__submission_id__in=submissions)
     found = LedgerRecord.objects.filter(Q(thread__in=threads) | by_hand).exclude(actor__in=("system", "reaper"))
     reasons = {reason or ruling for reason, ruling in found.values_list("data__reason", "data__now__reason")}
+    texts = dict(LedgerReason.objects.filter(digest__in=reasons - {None}).values_list("digest", "text"))
+    reasons = {texts.get(reason, reason) for reason in reasons}
     return len(reasons - {None, ""})

@@ -58,6 +58,8 @@ class EndLeaseMixin(ActionForm):
 class CancelJobForm(EndLeaseMixin, ReasonForm):
     """Ask why a job is cancelled: its submission is left without a verdict."""
 
+    reason_help_text = "Readers of the $contest's final results find this in the audit log."
+
 
 class ReturnJobForm(EndLeaseMixin, NoteForm):
     """Confirm that a job goes back to the queue."""

@@ -14,6 +14,7 @@ from config.shared.admin.options import ReadOnlyAdmin
 from config.shared.admin.search import SearchByIdMixin
 from config.shared.database import Clock
 from judging.admin.actors import actors
+from judging.ledger.reasons import readable_data
 from judging.markup import pieces
 from judging.models import Job, LeaseToken, LedgerRecord, Submission
 from judging.models.submissions import is_private
@@ -103,7 +104,7 @@ class LedgerRecordAdmin(SearchByIdMixin, ReadOnlyAdmin):
             "job": Job.objects.filter(id=obj.job).first(),
             "submission": readable.filter(id=obj.job).first() if obj.type in OF_SUBMISSIONS else None,
             "is_of_row": obj.type in OF_ROWS,
-            "data": sorted((name, str(value)) for name, value in obj.data.items()),
+            "data": sorted((name, str(value)) for name, value in readable_data(obj).items()),
             "after": bytes(obj.after).hex(),
             "hash": bytes(obj.hash).hex(),
         }

@@ -11,6 +11,7 @@ from django.db.models import Exists, OuterRef, Prefetch
 from config.shared.admin.html import span
 from judging.admin.actors import Actor, actors
 from judging.ledger.history import Line, Told, tell
+from judging.ledger.reasons import readable_data
 from judging.models import Attachment, Job, LeaseToken, LedgerRecord
 from judging.rules.diagnosis import Failure, diagnose
 from judging.rules.states import RecordType
@@ -114,4 +115,4 @@ def _deliveries(job: Job) -> list[Any]:
 
 def told(records: Iterable[LedgerRecord]) -> list[Told]:
     """Return stored records as `history` reads them."""
-    return [Told(row.n, row.at, row.type, row.job, row.actor, row.data) for row in records]
+    return [Told(row.n, row.at, row.type, row.job, row.actor, readable_data(row)) for row in records]

@@ -93,6 +93,11 @@ _FILES = f"""
 (SELECT coalesce(json_agg({_FILE} ORDER BY f.position), '[]')
 FROM judging_submissionfile f LEFT JOIN judging_storedfile d ON d.id = f.file_id WHERE f.submission_id = s.id)
 """
+# The server's own reasons, and those from before 0.11.0, have no salt.
+_EXCLUDED_REASON = f"""
+coalesce((SELECT {DIGEST.format("r.salt || r.text")} FROM judging_ledgerreason r
+    WHERE r.subject = s.id AND r.at = s.excluded_at AND r.text = s.excluded_reason LIMIT 1), s.excluded_reason)
+"""
 SUBMISSION = Covered(
     name="submission",
     rows="judging_submission s",
@@ -105,7 +110,7 @@ SUBMISSION = Covered(
             "created_at": INSTANT.format("s.created_at"),
             "deleted_at": INSTANT.format("s.deleted_at"),
             "excluded_at": INSTANT.format("s.excluded_at"),
-            "excluded_reason": "s.excluded_reason",
+            "excluded_reason": _EXCLUDED_REASON,
             "files": _FILES,
             "lane": "s.lane_id",
             "late": "s.late",

@@ -36,7 +36,7 @@ _ENCODED = json.JSONEncoder(sort_keys=True, separators=(",", ":"), ensure_ascii=
 def version_of(move: Move, actor: str) -> int:
     """Return the version of a new record. An older reader skips a newer version, so only a record that it would misread gets one."""
     is_report_of_system = move.type is RecordType.REPORTED and actor == "system"
-    if move.data.get("fallback") or is_report_of_system:
+    if move.data.get("fallback") or move.data.get("salted") or is_report_of_system:
         return VERSION
     return USUAL_VERSION
 

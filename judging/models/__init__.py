@@ -9,7 +9,7 @@ from judging.models.facts import FactsSupplement, VersionFacts, facts_of
 from judging.models.images import ImageBlob, JudgeImage
 from judging.models.installation import Installation, Maintenance, ReaperStep, StorageMarker
 from judging.models.jobs import Attachment, Job, LeaseToken, Result, RunnerAttachment
-from judging.models.ledger import Audit, AuditResult, AuditScope, FeedEpoch, LedgerRecord, ThreadSeal, ThreadTail
+from judging.models.ledger import Audit, AuditResult, AuditScope, FeedEpoch, LedgerReason, LedgerRecord, ThreadSeal, ThreadTail
 from judging.models.outcomes import Outcome, OutcomeKind
 from judging.models.present import present_version, present_versions
 from judging.models.problems import Adapter, Problem, ProblemVersion, StoredFile

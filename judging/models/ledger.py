@@ -50,6 +50,22 @@ class LedgerRecord(models.Model):
         return f"{self.thread} #{self.n} {self.type}"
 
 
+class LedgerReason(models.Model):
+    """A reason of which a record has only the salted `digest`. `subject` and `at` are that record's `job` and `at`."""
+
+    digest = models.CharField(max_length=64, primary_key=True)
+    subject = models.UUIDField(db_index=True)
+    at = models.DateTimeField()
+    salt = models.CharField(max_length=32)
+    text = models.TextField()
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return self.text
+
+
 class ThreadSeal(models.Model):
     """The end of a removed thread's records. A trigger writes it when the thread is removed, and refuses changes."""
 

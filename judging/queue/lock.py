@@ -21,6 +21,7 @@ from config.shared.database import prepared_cursor
 from judging.errors import JobStateWrong, LeaseForeign, LeaseStale, NotFound
 from judging.ledger.append import Change, Fallback, Outcome, Route, Statement, ThreadRow, append, append_all
 from judging.ledger.covered import SUBMISSION, TICKET
+from judging.ledger.reasons import with_salted_reason
 from judging.ledger.records import row_document
 from judging.models import LeaseToken
 from judging.notify import Event, Judged, Work, announce
@@ -77,7 +78,7 @@ class LockedThread:
         before = self.jobs.get(job)
         # The ledger stores a member of a StrEnum as a plain string.
         plain = {name: str(value) if isinstance(value, str) else value for name, value in data.items()}
-        move = self._next_move(kind, job, plain)
+        move = with_salted_reason(self._next_move(kind, job, plain), actor=actor)
         after = apply(before, move)
         self.changes.append(Change(move, actor, before, after))
         self.jobs[job] = after
@@ -147,7 +148,7 @@ class LockedThread:
 
     def record_for_submission(self, submission: UUID, kind: RecordType, *, actor: str, **data: Any) -> None:
         """Record a change that the caller has made to a submission's row. No job changes."""
-        move = self._next_move(kind, submission, data)
+        move = with_salted_reason(self._next_move(kind, submission, data), actor=actor)
         self.changes.append(Change(move, actor, None, None))
 
     def finished_before(self, moment: datetime) -> list[JobRow]:

@@ -70,8 +70,7 @@ class ReasonForm(ActionForm):
     reason = forms.CharField(
         max_length=REASON_LENGTH,
         widget=UnfoldAdminTextareaWidget({"rows": 2, "placeholder": "For whoever asks later"}),
-        help_text="Kept with your name and the time. If it concerns a $contest's results, "
-        "anyone who reads them can see it in the audit log.",
+        help_text="Kept with your name and the time.",
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:

@@ -45,7 +45,7 @@ from judging.queue import exclude
 class ExcludeSubmissionForm(ReasonForm):
     """Why a submission does not count."""
 
-    reason_help_text = "The $team reads this beside the submission. Readers of the final results find it in the audit log."
+    reason_help_text = "The $team reads this beside the submission."
 
 
 def _can_be_rejudged(row: Submission) -> bool:

@@ -124,8 +124,8 @@ class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
             yield from lines_of(self.request, self.obj)
         yield from _audited(ready)
         yield worded(
-            "Everybody who reads the results can download the $contest's audit log. It shows the reasons that the $jury gave for "
-            "exclusions and rejudgings, and the reason below. If subtasks count, it can quote compilers' messages.",
+            "Everybody who reads the results can download the $contest's audit log. It shows the reason below, and those for "
+            "interruptions and cancelled jobs. If subtasks count, it can quote compilers' messages.",
             self.obj,
         )
         if not is_class(self.obj):

@@ -7,6 +7,7 @@ from django.db.models import Q
 
 from judging.ledger.audit.run import thread_state
 from judging.ledger.history import Line, Told, tell
+from judging.ledger.reasons import readable_data
 from judging.ledger.replay import Divergence
 from judging.models import LedgerRecord, Submission
 from judging.rules.states import OF_SUBMISSIONS, RecordType
@@ -41,7 +42,7 @@ def _subject(row: LedgerRecord) -> str:
 
 
 def _told(row: LedgerRecord) -> Told:
-    return Told(row.n, row.at, row.type, row.job, row.actor, row.data)
+    return Told(row.n, row.at, row.type, row.job, row.actor, readable_data(row))
 
 
 def _sentence(line: Line) -> str:

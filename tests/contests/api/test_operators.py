@@ -7,6 +7,7 @@ from django.test import Client
 
 from judging import queue
 from judging.errors import LeaseStale
+from judging.ledger.reasons import readable_data
 from judging.models import Installation, Job, LedgerRecord
 from judging.queue import Report
 from runners.models import Runner
@@ -144,7 +145,7 @@ def test_a_rejudge_opens_the_next_attempt_and_keeps_who_and_why(contest, student
     opened = Job.objects.get(id=answer.json()["jobId"])
     assert (answer.status_code, opened.attempt, opened.urgent) == (201, 2, True)
     record = LedgerRecord.objects.get(job=opened.id, type="submitted")
-    assert (record.actor.startswith("user:"), record.data["reason"]) == (True, "new tests")
+    assert (record.actor.startswith("user:"), readable_data(record)["reason"]) == (True, "new tests")
 
 
 def test_two_rejudges_leave_one_waiting(contest, student, admin):

@@ -1,14 +1,21 @@
-"""The ledger has the jury's reason for a verdict, and a judge's own settings, only as salted digests."""
+"""The ledger has the jury's reasons, and a judge's own settings, only as salted digests."""
 
 import hashlib
 import json
 
+import pytest
+from django.core.management import CommandError, call_command
 from django.db import connection
 
+from contests.access import Role
 from contests.audited import TABLES
 from contests.models import ManualVerdict
+from judging import queue
 from judging.ledger.covered import CONFIGURATION
-from judging.models import Lane, LedgerRecord
+from judging.models import Job, Lane, LedgerRecord
+from judging.queue.exclude import exclude, include
+from tests.support.ledger import damage
+from tests.support.reading import words
 
 
 def test_the_reason_of_a_verdict_by_hand_is_recorded_and_audited_as_its_digest(cup):
@@ -45,3 +52,29 @@ def test_a_judge_s_own_settings_are_recorded_and_audited_as_a_digest_that_only_t
     assert recorded('{"word":"piano\\u0000"}')["rest"] != first["rest"]
     assert recorded("piano").keys() == {"rest"}
     assert recorded('{"limits":{"timeMs":1000}}') == {"limits": {"timeMs": 1000}}
+
+
+def test_no_reason_about_a_submission_is_in_the_ledger_and_operators_still_read_them(cup):
+    cup.at("running")
+    sent, deleted = cup.judged(cup.ravens, "Accepted"), cup.sent(cup.otters)
+    first = Job.objects.get(submission=sent)
+
+    exclude(sent.id, by="user:1", reason="Ada copied")
+    include(sent.id, by="user:1", reason="Ada did not")
+    exclude(sent.id, by="user:1", reason="Ada copied")
+    queue.void(first.id, by="user:1", reason="Ada broke out")
+    queue.rejudge(sent.id, by="user:1", reason="Ada complained")
+    queue.delete_submission(deleted.id, by="user:1", reason="Ada sent it")
+
+    records = LedgerRecord.objects.filter(data__salted=True)
+    assert "Ada " not in str(list(LedgerRecord.objects.values_list("data")))
+    assert [record.v for record in records] == [3] * 7
+    jury = cup.browser(Role.JURY)
+    assert "Ada broke out" in words(jury.get(f"/admin/judging/job/{first.id}/change/"))
+    assert "Ada did not" in words(jury.get(f"/admin/judging/ledgerrecord/{records[1].id}/change/"))
+    call_command("audit")
+
+    damage("UPDATE judging_ledgerreason SET text = 'Ben copied'")
+    damage("UPDATE judging_submission SET excluded_reason = 'Ben copied' WHERE id = %s", sent.id)
+    with pytest.raises((CommandError, SystemExit)):
+        call_command("audit")

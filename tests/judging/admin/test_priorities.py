@@ -5,6 +5,7 @@ from django.urls import reverse
 
 from judging import queue
 from judging.admin import priorities
+from judging.ledger.reasons import readable_data
 from judging.models import Job, LedgerRecord
 from tests import factories
 from tests.support.reading import told, words
@@ -42,7 +43,7 @@ def test_ticked_ones_are_counted_before_and_moved_together(client, three):
     assert "1 skipped: already finished." in asked
     assert classes(three) == [2, 2, 1]
     assert told(client) == ["2 jobs have the priority practice now. 1 skipped: already finished."]
-    assert set(LedgerRecord.objects.filter(type="prioritised").values_list("data__reason", flat=True)) == {"practice can wait"}
+    assert {readable_data(one)["reason"] for one in LedgerRecord.objects.filter(type="prioritised")} == {"practice can wait"}
 
 
 def test_what_is_listed_is_moved_and_nothing_else(client, three):

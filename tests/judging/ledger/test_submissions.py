@@ -7,6 +7,7 @@ from django.db import DatabaseError
 from judging import queue
 from judging.errors import NotFound
 from judging.ledger.audit import audit
+from judging.ledger.reasons import readable_data
 from judging.models import LedgerRecord, Submission, Ticket
 from judging.queue import SourceFile
 from judging.queue.exclude import ExclusionUnchanged, exclude, include
@@ -56,7 +57,7 @@ def test_an_exclusion_and_its_end_are_on_record_with_who_and_why(sent, capsys):
     equal()
 
     records = LedgerRecord.objects.filter(job=sent.submission).order_by("n")
-    told = [(record.type, record.actor, record.data["reason"]) for record in records]
+    told = [(record.type, record.actor, readable_data(record)["reason"]) for record in records]
     assert told == [("excluded", "user:7", "copied"), ("included", "user:8", "it was the other one")]
     assert (excluded.excluded_at, excluded.excluded_reason) == (records[0].at, "copied")
     call_command("audit", "--explain", str(sent.submission))
@@ -97,7 +98,7 @@ def test_a_withdrawal_is_on_record_though_nothing_was_open(sent, box_1, forget_k
     queue.delete_submission(sent.submission, by="user:7", reason="asked for it", forget_keys=forget_keys)
 
     record = LedgerRecord.objects.latest("n")
-    assert (record.type, record.actor, record.data["reason"]) == ("withdrawn", "user:7", "asked for it")
+    assert (record.type, record.actor, readable_data(record)["reason"]) == ("withdrawn", "user:7", "asked for it")
     assert Ticket.objects.exists() is not forget_keys
     equal()
 
