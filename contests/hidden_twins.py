@@ -8,7 +8,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from datetime import datetime, timedelta
-from functools import cache
+from functools import cache, partial
 from itertools import dropwhile
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -59,7 +59,7 @@ GROUP BY own.id, secret.id ORDER BY own.id, secret.id
 
 
 class SecretTwin(NamedTuple):
-    """A `problem` that is another contest's `secret` from a `team`, or with None from whoever is no team here."""
+    """A `problem` that is another contest's `secret` from a `team`, or with None from visitors."""
 
     problem: Assignment
     secret: Assignment
@@ -92,6 +92,11 @@ class _Past:
             if data["table"] == "window_length":
                 self._all_windows.add(row)
         self._part = cache(self._part_at)
+        self._with_own_time = {team for team, _ in (*self.timetable.starts, *self.timetable.extras)}
+
+    def stand_in(self, member: _Member) -> _Member:
+        """Return an equal value for teams that came together and have the same times. A list can have thousands."""
+        return member if str(member.team) in self._with_own_time else member._replace(team=None)
 
     def moments(self) -> set[datetime]:
         """Return when the contest was changed, and when its parts begin."""
@@ -152,7 +157,7 @@ class _Use(NamedTuple):
         return self.phase(member, at) in (Phase.OPEN, Phase.OVER)
 
     def last_without_secret(self, member: _Member, *, now: datetime, oldest: datetime) -> datetime | None:
-        """Return the last moment before this problem became a secret from a team. None if it is no secret now."""
+        """Return the last moment before this problem became a secret from a team. None if it is not a secret now."""
 
         def is_secret(at: datetime) -> bool:
             return at > oldest and self.phase(member, at) is Phase.COMING
@@ -204,17 +209,21 @@ def secret_twins(contest: Activity, *, at: datetime, teams: Collection[UUID] | N
         if own not in problems or secret not in problems:
             continue
         other = problems[secret].round.activity
+        if not members_of(other):
+            continue
+        here = _Use(past_of(contest), problems[own], own_since)
+        there = _Use(past_of(other), problems[secret], secret_since)
+        last_without_secret = cache(partial(there.last_without_secret, now=at, oldest=oldest))
+        shows = cache(here.shows)
         is_public = False
         for account, theirs in members_of(other).items():
-            here = _Use(past_of(contest), problems[own], own_since)
-            there = _Use(past_of(other), problems[secret], secret_since)
-            moment = there.last_without_secret(theirs, now=at, oldest=oldest)
-            ours = members.get(account, _Member(None, oldest))
+            moment = last_without_secret(there.past.stand_in(theirs))
             if moment is None:
                 continue
-            was_shown = here.shows(ours, moment)
+            ours = members.get(account, _Member(None, oldest))
+            was_shown = shows(here.past.stand_in(ours), moment)
             if account is None:
-                # What visitors can read, every team can.
+                # Visitors come first, and every team can read what they can.
                 is_public = was_shown = was_shown and here.past.was_public(moment)
             yield SecretTwin(here.problem, there.problem, ours.team, is_hidden=not (was_shown or is_public))
 

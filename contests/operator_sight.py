@@ -22,7 +22,7 @@ OF_SEVERAL = "Several contests"
 
 
 def rejudgings_within(limit: Limit) -> Q:
-    """Return the condition for the rejudgings that lie wholly in this limit's contests, whoever began them."""
+    """Return the condition for the rejudgings that lie wholly in this limit's contests, also an administrator's."""
     items = RejudgingItem.objects.filter(rejudging=OuterRef("pk"))
     inside = limit.on_contest("submission__lane__assignment__round__activity")
     within = Q(Exists(items.filter(inside)), ~Exists(items.exclude(inside)))

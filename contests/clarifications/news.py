@@ -92,7 +92,8 @@ class TeamNews:
         # Teams that see the same have one stand-in.
         stand_in = audience.team.id
         if stand_in not in self._for_all:
-            self._for_all[stand_in] = _to_all(self._contest, shared=for_all(audience.timetable, stand_in))
+            shared = for_all(audience.timetable, stand_in, audience.access.secret_lanes)
+            self._for_all[stand_in] = _to_all(self._contest, shared=shared)
         # An answer to all can be to the team's own question.
         found = {row.id: row for row in (*self._for_all[stand_in], *self._own[team])}
         return sorted(found.values(), key=lambda row: row.asked_at, reverse=True)

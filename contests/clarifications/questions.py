@@ -1,6 +1,6 @@
 """Clarifications: teams ask the jury, the jury answers one team or all, and makes announcements of its own."""
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from typing import NamedTuple
 from uuid import UUID
 
@@ -52,13 +52,15 @@ def topics(tasks: Iterable[Assignment]) -> dict[str, Topic]:
     return dict([general, *((task.slug, Topic(f"{task.slug} {task.problem.title}", task)) for task in tasks), *others])
 
 
-def for_all(times: Timetable, team: UUID | None) -> Q:
+def for_all(times: Timetable, team: UUID | None, secret_lanes: Collection[UUID] = ()) -> Q:
     """Return the condition for the answers to all that a team may read; without a team, that spectators may read.
 
     Those about a problem wait until the reader sees the problem. A general one can give a problem away too, so those since
     the start of a period wait until the reader starts its window, unless the jury chose otherwise.
     """
     found = Q(to_all=True, answered_at__isnull=False) & (Q(about=None) | started_now("activity__") & started_now("about__round__"))
+    if secret_lanes:
+        found &= ~Q(about__lane__in=sorted(secret_lanes))
     if cancelled := [part.id for part in times.parts if part.is_cancelled]:
         found &= ~Q(about__round__in=cancelled)
     windowed = [part for part in times.parts if part.length and not part.is_cancelled]
@@ -84,19 +86,28 @@ def teams_in(contest: Activity, group: str) -> QuerySet[Participant]:
     return contest.participants.filter(groups__contains=[group] if group else [])
 
 
-def seen_by(team: Participant, times: Timetable | None = None) -> QuerySet[Clarification]:
+def seen_by(team: Participant, times: Timetable | None = None, secret_lanes: Collection[UUID] = ()) -> QuerySet[Clarification]:
     """Return what a team may read, the latest first: its own questions and the answers to all. `unread` marks the new ones."""
-    return _seen(team.activity_id, team.id, for_all(times or team.activity.timetable(team.id), team.id))
+    shared = for_all(times or team.activity.timetable(team.id), team.id, secret_lanes)
+    return _seen(team.activity_id, team.id, shared)
 
 
-def latest_for(team: Participant, times: Timetable, *, count: int, about: UUID | None = None) -> list[Clarification]:
+def latest_for(
+    team: Participant,
+    times: Timetable,
+    *,
+    count: int,
+    about: UUID | None = None,
+    secret_lanes: Collection[UUID] = (),
+) -> list[Clarification]:
     """Return the first few of `seen_by`, or of those about one problem."""
-    return _latest(team.activity_id, team.id, about, shared=for_all(times, team.id), count=count, has_topic=about is not None)
+    shared = for_all(times, team.id, secret_lanes)
+    return _latest(team.activity_id, team.id, about, shared=shared, count=count, has_topic=about is not None)
 
 
-def unread_by(team: Participant, times: Timetable) -> list[Clarification]:
+def unread_by(team: Participant, times: Timetable, secret_lanes: Collection[UUID] = ()) -> list[Clarification]:
     """Return those of `seen_by` that are new."""
-    return _unread(team.activity_id, team.id, shared=for_all(times, team.id))
+    return _unread(team.activity_id, team.id, shared=for_all(times, team.id, secret_lanes))
 
 
 @prepared

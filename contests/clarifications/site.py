@@ -46,7 +46,7 @@ def page(request: HttpRequest, slug: str) -> HttpResponse:
         except Refusal as refusal:
             refused = words_for_teams(refusal)
     context = {
-        "clarifications": clarifications.seen_by(viewer.team, viewer.timetable),
+        "clarifications": clarifications.seen_by(viewer.team, viewer.timetable, viewer.access.secret_lanes),
         "topics": topics.items(),
         "about": about,
         "letters": letters_of(tasks),
@@ -93,7 +93,7 @@ def read(request: HttpRequest, slug: str, clarification: UUID) -> HttpResponse:
 
 def unread_of(viewer: Viewer) -> list[Clarification]:
     """Return what the reader's team has not read yet."""
-    return clarifications.unread_by(viewer.team, viewer.timetable) if viewer.team else []
+    return clarifications.unread_by(viewer.team, viewer.timetable, viewer.access.secret_lanes) if viewer.team else []
 
 
 def unread_facts(page: Context) -> dict[str, Any]:
@@ -103,5 +103,11 @@ def unread_facts(page: Context) -> dict[str, Any]:
 def latest_facts(page: Context) -> dict[str, Any]:
     """Return the team's latest clarifications: on a problem's page, those about it."""
     viewer, problem = page["viewer"], page.get("assignment")
-    latest = clarifications.latest_for(viewer.team, viewer.timetable, count=SHOWN, about=problem.id if problem else None)
+    latest = clarifications.latest_for(
+        viewer.team,
+        viewer.timetable,
+        count=SHOWN,
+        about=problem.id if problem else None,
+        secret_lanes=viewer.access.secret_lanes,
+    )
     return {"clarifications": latest}

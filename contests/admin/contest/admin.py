@@ -402,7 +402,7 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     @dialog_action(
         description="Allow it elsewhere",
         permissions=[ALLOW],
-        help_text="The $teams of this $contest can then read these problems in the other contest. This cannot be undone.",
+        help_text="$Teams can then read these secret problems in the contest that is named. This cannot be undone.",
         form_submit_text="Allow it",
         form_class=AllowTwinsForm,
     )

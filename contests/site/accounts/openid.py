@@ -23,7 +23,7 @@ from judging.errors import Unauthenticated
 
 NEXT = "openid_next"
 LOGGED_OUT = "logged_out"
-"""The cookie of a browser in which somebody has logged out. The provider's own login may still last there."""
+"""The cookie of a browser in which a user has logged out. The provider's own login may still last there."""
 LOGGED_OUT_FOR = timedelta(days=365)
 MAX_SUBJECT, MAX_NEXT, TIMEOUT_SECONDS = 255, 1000, 5
 ANY_TENANT = "{tenantid}"

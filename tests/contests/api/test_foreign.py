@@ -83,6 +83,7 @@ DOORS = {
     "contests/<slug:slug>/results/check.pyz": ["GET /contests/{slug}/results/check.pyz"],
     "contests/<slug:slug>/hall": ["GET /contests/{slug}/hall"],
     "contests/<slug:slug>/parts/<int:number>/start": ["POST /contests/{slug}/parts/1/start"],
+    "contests/<slug:slug>/computer": ["POST /contests/{slug}/computer"],
     "contests/<slug:slug>/logos/<uuid:file>.png": ["GET /contests/{slug}/logos/{submission}.png"],
     "contests/<slug:slug>/colors.css": ["GET /contests/{slug}/colors.css"],
     "contests/<slug:slug>/problems": ["GET /contests/{slug}/problems"],

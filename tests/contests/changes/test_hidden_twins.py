@@ -8,6 +8,7 @@ from django.test import Client
 
 from config.shared.database import database_now
 from contests.access import Role
+from contests.clarifications import questions as clarifications
 from contests.hidden_twins import FIRST_MIGRATION
 from contests.models import Activity, Assignment, Colleague, ContestOptions, Participant, Round, WindowLength
 from contests.pools.routing import assign
@@ -65,7 +66,9 @@ def change(contest, **columns):
 def test_no_address_shows_a_new_twin_to_a_team_of_the_exam(lesson):
     sent = lesson.sent(lesson.ravens)
     exam_of(lesson)
-    letter = add(lesson.activity).slug
+    problem = add(lesson.activity)
+    letter = problem.slug
+    clarifications.announce(lesson.activity, "Print the line twice.", by="user:1", about=problem)
     browser, program = lesson.browser(Role.TEAM), program_of(lesson.ravens.user)
     doors = site_addresses(sent, letter=letter, problem=letter)
 

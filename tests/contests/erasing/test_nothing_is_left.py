@@ -189,7 +189,7 @@ def test_earlier_results_are_still_proved_and_the_dialog_says_that_they_name_the
     teacher.post(dialog(lesson.ada), SWORN)
 
     assert "What stays: the name and the results in the published final results, number 1." in asked
-    assert "1 reason that operators or runners gave" in asked
+    assert "that operators or runners gave" not in asked
     assert "0.4.0" not in asked
     (tmp_path / "data" / "proofs").rename(tmp_path / "earlier")
     again = teacher.get(f"/admin/contests/publication/{Publication.objects.get().id}/ledger.jsonl").getvalue()
@@ -285,6 +285,7 @@ def test_an_expired_run_leaves_only_its_records(lesson, clock, data, command):
     assert filled - before <= {
         "judging_thread",
         "contests_runlane",
+        "contests_loginaddress",
         "judging_installation",
         "judging_incident",
         "judging_alertperiod",

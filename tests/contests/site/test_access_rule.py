@@ -63,6 +63,7 @@ class Contest:
     scoreboard_hidden: bool = False
     feedback_level: str = Feedback.VERDICT
     lets_anybody_practise: bool = True
+    is_confined: bool = False
     starts: dict = field(default_factory=dict)
     extras: dict = field(default_factory=dict)
     original: "Contest | None" = None
