@@ -42,7 +42,8 @@ def record(alerts: Sequence[Alert]) -> None:
         of_others = Incident.objects.exclude(host__in=own_hosts)
         of_others.filter(seen_at__lt=now - HOST_GONE).delete()
         of_others.filter(seen_at__lt=now - HOST_SILENT, red=True).update(red=False, stops_contest=False)
-        if any(alert.red for alert in alerts) or any(one.red for one in known.values()):
+        was_red = any(incident.red for incident in known.values())
+        if was_red or any(alert.red for alert in alerts):
             note_periods(found, now)
 
 

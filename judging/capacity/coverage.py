@@ -71,7 +71,7 @@ EXPECTED_WORK = StartupHook[Callable[[timedelta], Iterable[ExpectedWork]]]()
 COMING_CONTESTS = StartupHook[Callable[[], Iterable[tuple[str, list[str]]]]]()
 """Each returns the titles and pools of the contests that begin later, the next first."""
 PATIENT_LANES = StartupHook[Callable[[set[UUID]], Iterable[UUID]]]()
-"""Each gets lanes, and returns those with homework or practice. Their slowness is no alarm."""
+"""Each gets lanes, and returns those with homework or practice. They may be slow."""
 
 
 class Cover(NamedTuple):

@@ -153,7 +153,8 @@ def lacked_languages(runners: Sequence[Any], works: Sequence[ExpectedWork], surv
             wanted.update(work.languages or (name for runner in own for name in runner.languages or ()))
     if not runners:
         return ""
-    lacked = [name for name in wanted if not any(_has_language(one, name) for one in runners)]
+    offered = {name for name in wanted for runner in runners if _has_language(runner, name)}
+    lacked = wanted - offered
     return listed(sorted(set(map(language_title, lacked)))) if lacked else ""
 
 

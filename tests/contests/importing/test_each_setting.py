@@ -10,6 +10,7 @@ import re
 import pytest
 
 from contests.importing.formats import format_of, read_problem
+from contests.importing.formats.cms_rules import PIPES
 from contests.importing.formats.source import Source, Unconvertible
 from contests.importing.formats.writer import write
 from runners.agent.packages.icpc.package import read_package
@@ -42,6 +43,7 @@ def outcome(folder, files):
         "slower languages": {family: limits.seconds for family, limits in problem.tests[0].limits if family},
         "first input": read_package(target).cases[0].input.read_bytes().decode(),
         "groups": [(len(group.tests), group.points, group.needs) for group in problem.groups],
+        "group names": [group.name for group in problem.groups],
         "whole groups": [group.is_whole for group in problem.groups],
         "points": [test.points for test in problem.tests],
         "needs of tests": [test.needs for test in problem.tests],
@@ -250,6 +252,10 @@ CMS = {
         cms("score_type: GroupMin\nscore_type_parameters: [{max_score: 40, testcases: ['000', '002']}, [60, '00[012]']]"),
         {"groups": [(2, 40, ()), (3, 60, ())]},
     ),
+    "Sum of subtasks": (cms("score_type: Sum\nscore_type_parameters: [[40, 1], [60, 2]]"), {"points": [40, 30, 30]}),
+    "n_input": (edited(cms("total_value: 30"), "n_input: 3", "n_input: 2") | NO_LIST, {"points": [15, 15]}),
+    "fifo_io": (cms("user_io: fifo_io") | MANAGER, {"arguments": (PIPES.input, PIPES.output)}),
+    "headers": (cms() | {"check/checker.cpp": CPP, "check/own.h": ""}, {"validator files": {"own.h"}}),
     "score_mode max": (cms("score_mode: max"), {"one subtask": True}),
     "score_mode max_subtask": (cms("score_mode: max_subtask"), {"one subtask": False}),
     "score_precision": (cms("score_precision: 0") | NO_LIST, {"notes": "round"}),
@@ -277,6 +283,12 @@ TPS = {
     "name": (tps(title=""), {"name": "total", "groups": [(1, 0, ()), (1, 30, ()), (2, 70, ())]}),
     "memory in bytes": (tps(task_type="Batch", memory_limit=64 << 20), {"limits": (1.5, 64)}),
     "checker": (tps() | CHECKER, {"protocol": "cms"}),
+    "checker in C++": (tps() | {"checker/checker.cpp": CPP}, {"checker": ["./checker.bin"]}),
+    "score_precision": (edited(tps(score_precision=0), '"score": 30', '"score": 30.5'), {"notes": "round"}),
+    "exported manager": (
+        tps(task_type="Communication", user_io="fifo_io") | {"graders/manager.cpp": CPP, "graders/stub.cpp": CPP},
+        {"arguments": (PIPES.input, PIPES.output)},
+    ),
     "has_checker": (tps(has_checker=False) | CHECKER, {"checked": False}),
     "ignore_checker": (tps(ignore_checker=True) | CHECKER, {"checked": False}),
     "grader_name": (tps(grader_name="own") | GRADERS, {"included": {"grader.cpp", "own.cpp"}}),
@@ -331,6 +343,9 @@ HYDRO = {
     ),
     "limits of a subtask": (hydro_subtasks("time: 3s,", more="time: 2s\n"), {"limits of tests": [3, 3, 2], "limits": (3, 256)}),
     "cases": (hydro("cases: [{input: 1.in, output: 1.out, score: 10}, {input: 2.in, output: 2.out}]"), {"points": [10, 90]}),
+    "ids": (edited(hydro_subtasks(second="if: [1],"), "id: 2", "id: 7"), {"group names": ["1", "7"]}),
+    "score of a test": (edited(hydro_subtasks(), "3.out}", "3.out, score: 20}"), {"groups": [(2, 30, ()), (1, 20, ())]}),
+    "std": (hydro() | {"std/a.py": ADD}, {"solutions": [("a.py", "accepted")]}),
     "time_limit_rate": (hydro("time: 1s\ntime_limit_rate: {py.py3: 3}"), {"slower languages": {"python": 3}}),
     "memory_limit_rate": (hydro("time: 1s\nmemory_limit_rate: {java: 2}"), {"slower languages": {"java": 1}}),
     "multi_pass": (
@@ -362,7 +377,10 @@ def test_hydro(tmp_path, files, expected):
 TWO_SUBTASKS = "use_builtin_checker wcmp\nn_subtasks 2\nsubtask_end_1 1\nsubtask_end_2 3\nsubtask_score_1 30\nsubtask_score_2 70\n"
 WORDS = "use_builtin_checker wcmp\n"
 UOJ = {
-    "limits": (uoj(), {"limits": (1.5, 256), "groups": [(3, None, ()), (1, 1, ("1",))]}),
+    "limits": (
+        uoj(),
+        {"limits": (1.5, 256), "groups": [(3, None, ()), (1, 1, ("1",))], "whole groups": [False, True]},
+    ),
     "line ends": (uoj() | {"t1.in": WINDOWS}, {"first input": CLEANED}),
     "dont_use_formatter": (uoj(f"{WORDS}dont_use_formatter on") | {"t1.in": WINDOWS}, {"first input": WINDOWS}),
     "point_score": (uoj(f"{WORDS}point_score 10\npoint_score_3 80"), {"points": [10, 10, 80]}),
