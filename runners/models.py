@@ -27,6 +27,12 @@ def pools_of(tags: Iterable[str]) -> list[str]:
     return list(tags) or [DEFAULT_POOL]
 
 
+def tags_of(pools: Iterable[str]) -> list[str]:
+    """Return the tags that stand for these pools: `default` alone needs none."""
+    names = sorted(set(pools))
+    return [] if names == [DEFAULT_POOL] else names
+
+
 def serves(pool: str) -> Q:
     """Return the condition that a runner is in a pool."""
     named = Q(tags__contains=[pool])
@@ -296,10 +302,18 @@ class Runner(models.Model):
 
 
 class Loan(models.Model):
-    """A pool that a runner or a fleet serves only until it is given back."""
+    """A pool that a runner or a fleet serves only until it is given back.
+
+    A borrowed runner keeps its own pools meanwhile. A reserved runner gets them back afterwards.
+    """
 
     runner = models.ForeignKey(Runner, on_delete=models.CASCADE, related_name="loans", db_index=False)
     pool = models.CharField(max_length=64)
+    pools_before = ArrayField(
+        models.CharField(max_length=64),
+        null=True,
+        help_text="The pools that a reserved runner has left. Null for a borrowed runner.",
+    )
 
     class Meta:
         default_permissions = ()
@@ -308,10 +322,20 @@ class Loan(models.Model):
     def __str__(self) -> str:
         return f"loan of {self.runner_id} to {self.pool}"
 
+    @property
+    def is_reserved(self) -> bool:
+        return self.pools_before is not None
+
 
 def lent_to(pool: str) -> models.QuerySet[Runner]:
-    lent = Runner.objects.filter(loans__pool=pool).exclude(state=RunnerState.REVOKED)
-    return lent.order_by(BY_NAME, "id")
+    """Return the runners that a pool has borrowed."""
+    loans = Loan.objects.filter(pool=pool, pools_before=None)
+    lent = Runner.objects.filter(id__in=loans.values("runner"))
+    return lent.exclude(state=RunnerState.REVOKED).order_by(BY_NAME, "id")
+
+
+def reserved_loans() -> models.QuerySet[Loan]:
+    return Loan.objects.exclude(pools_before=None)
 
 
 class FleetToken(models.Model):

@@ -24,7 +24,7 @@ from contests.models.practice import PracticeCopy, PracticeProblem
 from contests.models.problems import AllowedTwin, StatementPdf, VersionOrigin
 from contests.models.publications import Override, Publication, PublicationWithdrawal
 from contests.models.read_results import ReadResult
-from contests.models.reservations import Reservation, ReservedRunner
+from contests.models.reservations import Reservation
 from contests.models.rulings import Disqualification, ManualGrade, ManualVerdict, disqualification_of, manual_verdict_of
 from contests.models.runs import Run, RunLane
 from contests.models.shadow import Shadow, ShadowObject
@@ -93,7 +93,6 @@ __all__ = [
     "RegistrationMode",
     "RegistrationPolicy",
     "Reservation",
-    "ReservedRunner",
     "Round",
     "Run",
     "RunLane",

@@ -11,7 +11,7 @@ from runners.keys import new_id
 class Reservation(models.Model):
     """Machines set apart for one activity under a pool of its own, with what to put back when they are given back.
 
-    `pools_before` are the activity's own from before.
+    `pools_before` are the activity's own from before. Each reserved runner has a `Loan` to `pool`.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -22,14 +22,3 @@ class Reservation(models.Model):
 
     def __str__(self) -> str:
         return self.pool
-
-
-class ReservedRunner(models.Model):
-    """One machine of a reservation, and its tags from before. The id alone: a machine may be forgotten meanwhile."""
-
-    reservation = models.ForeignKey(Reservation, on_delete=models.CASCADE, related_name="runners")
-    runner = models.UUIDField(unique=True)
-    tags_before = ArrayField(models.CharField(max_length=64), default=list)
-
-    def __str__(self) -> str:
-        return str(self.runner)

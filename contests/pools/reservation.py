@@ -3,22 +3,35 @@
 Each locks the activity, then the runners, then the lanes: a report holds its runner while it waits for its lane.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
+from typing import NamedTuple
 from uuid import UUID
 
 from django.conf import settings
 
 from contests.errors import RoomTaken
-from contests.models import Activity, Reservation, ReservedRunner
-from contests.pools.routing import retag_activity
-from contests.pools.usage import use
+from contests.models import Activity, Reservation, Round
+from contests.pools.routing import retag_activity, retag_round
+from contests.pools.usage import is_in_use
 from judging.errors import MalformedRequest, NotFound
-from judging.queue.runners.fallbacks import fallback_names, name_fallback
-from judging.queue.runners.loans import return_loans
+from judging.queue.runners.fallbacks import name_fallback
+from judging.queue.runners.loans import Move, plan_return, return_runners
 from judging.queue.runners.locks import runners_lock
 from judging.queue.runners.operations import retag_runners
-from runners.models import Loan, Pool, Runner, RunnerState, pools_of
+from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState, pools_of, reserved_loans, tags_of
 from runners.registration import clean_tags
+
+
+class Ending(NamedTuple):
+    """Where everything goes when a reservation ends.
+
+    `contest_pools` is None if the contest has left the reserved pool already. `parts` has the new
+    pools of the parts that name the reserved pool themselves.
+    """
+
+    moves: list[Move]
+    contest_pools: list[str] | None
+    parts: dict[Round, list[str]]
 
 
 def reserve(activity: UUID, *, runners: Sequence[UUID], pool: str, fallback: str | None = None) -> Reservation:
@@ -33,9 +46,8 @@ def reserve(activity: UUID, *, runners: Sequence[UUID], pool: str, fallback: str
     with runners_lock():
         is_new = not Reservation.objects.filter(activity=activity).exists()
         reservation = _reservation(activity, names[0])
-        _note(reservation, runners)
-        kept = _current(reservation.runners.values_list("runner", flat=True))
-        retag_runners(dict.fromkeys(kept, names))
+        _must_be_free(runners, names[0])
+        retag_runners(dict.fromkeys(runners, names))
         retag_activity(activity, pools=names)
         # An unused pool of this name can still have a fallback from earlier.
         if fallback or is_new:
@@ -43,30 +55,42 @@ def reserve(activity: UUID, *, runners: Sequence[UUID], pool: str, fallback: str
     return reservation
 
 
-def give_back(activity: UUID) -> str:
-    """Put an activity's machines, and the activity, back into the pools they had; the name of the room that was.
+def plan_ending(reservation: Reservation) -> Ending:
+    """Return where a reservation's runners and its contest would go now.
 
-    A machine that an operator retagged meanwhile only loses the room's name. Raises NotFound when nothing is reserved.
+    Each gets back the pools that it has left, and keeps those that it was given meanwhile.
+    """
+    pool, contest = reservation.pool, reservation.activity
+    before = pools_of(reservation.pools_before)
+    contest_pools = None
+    if pool in contest.pools:
+        contest_pools = sorted({*contest.pools, *before} - {pool})
+    parts = {}
+    for part in contest.rounds.filter(pools__contains=[pool]):
+        parts[part] = [name for name in part.pools if name != pool]
+    return Ending(plan_return(pool, contest_pools=before), contest_pools, parts)
+
+
+def give_back(activity: UUID) -> str:
+    """End a reservation as `plan_ending` says, and return its pool's name.
+
+    Raises NotFound if nothing is reserved.
     """
     with runners_lock():
         row = Activity.objects.select_for_update(no_key=True).filter(id=activity).first()
         reservation = Reservation.objects.filter(activity=activity).first()
         if row is None or reservation is None:
             raise NotFound
-        pool = reservation.pool
-        return_loans(pool)
-        before = dict(reservation.runners.values_list("runner", "tags_before"))
-        after = {}
-        for runner, tags in _current(before).items():
-            left = [tag for tag in tags if tag != pool]
-            after[runner] = left if set(left) - set(pools_of(before[runner])) else before[runner]
-        retag_runners(after)
-        if row.pools == [pool]:
-            retag_activity(activity, pools=reservation.pools_before)
+        ending = plan_ending(reservation)
         reservation.delete()
-        if pool not in use():
-            Pool.objects.filter(name=pool).delete()
-    return pool
+        return_runners(ending.moves)
+        if ending.contest_pools is not None:
+            retag_activity(activity, pools=tags_of(ending.contest_pools))
+        for part, pools in ending.parts.items():
+            retag_round(part.id, pools=pools)
+        if not is_in_use(reservation.pool):
+            Pool.objects.filter(name=reservation.pool).delete()
+    return reservation.pool
 
 
 def _reservation(activity: UUID, pool: str) -> Reservation:
@@ -79,30 +103,15 @@ def _reservation(activity: UUID, pool: str) -> Reservation:
         if there.pool != pool:
             raise RoomTaken(f"This contest has {there.pool} already; give those runners back first.")
         return there
-    if pool in use() or pool in fallback_names().values() or Reservation.objects.filter(pool=pool).exists():
+    if pool == DEFAULT_POOL or is_in_use(pool):
         raise RoomTaken(f"{pool} is in use; the reservation needs a name of its own.")
     return Reservation.objects.create(activity=row, pool=pool, pools_before=row.pools)
 
 
-def _note(reservation: Reservation, runners: Sequence[UUID]) -> None:
-    taken = ReservedRunner.objects.filter(runner__in=runners).exclude(reservation=reservation)
-    if (first := taken.select_related("reservation").first()) is not None:
-        raise RoomTaken(f"A runner is reserved already, as {first.reservation.pool}.")
-    approved = Runner.objects.filter(id__in=runners, state=RunnerState.APPROVED, fleet=None).order_by("id")
-    found = list(approved.values_list("id", "tags"))
-    if len(found) != len(set(runners)):
+def _must_be_free(runners: Sequence[UUID], pool: str) -> None:
+    taken = reserved_loans().filter(runner__in=runners).exclude(pool=pool).first()
+    if taken is not None:
+        raise RoomTaken(f"A runner is reserved already, as {taken.pool}.")
+    approved = Runner.objects.filter(id__in=runners, state=RunnerState.APPROVED, fleet=None)
+    if approved.count() != len(set(runners)):
         raise RoomTaken("One of the runners is not approved, or is a member of a fleet.")
-    there = set(reservation.runners.values_list("runner", flat=True))
-    # A reservation ends a runner's loans, so it must not bring those pools back.
-    loans = Loan.objects.filter(runner__in=runners)
-    lent = set(loans.values_list("runner", "pool"))
-    found = [(id_, [tag for tag in tags if (id_, tag) not in lent]) for id_, tags in found]
-    ReservedRunner.objects.bulk_create(
-        ReservedRunner(reservation=reservation, runner=id_, tags_before=tags) for id_, tags in found if id_ not in there
-    )
-
-
-def _current(runners: Iterable[UUID]) -> dict[UUID, list[str]]:
-    """The tags of those that are still here and not revoked."""
-    found = Runner.objects.filter(id__in=list(runners)).exclude(state=RunnerState.REVOKED)
-    return dict(found.values_list("id", "tags"))

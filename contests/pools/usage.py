@@ -8,13 +8,13 @@ from django.db import connection
 from django.db.models import Case, Func, Q, QuerySet, Value, When
 
 from contests.errors import RoomTaken
-from contests.models import Activity, Reservation, ReservedRunner, Round
+from contests.models import Activity, Reservation, Round
 from judging.errors import MalformedRequest
 from judging.models import Lane
 from judging.notify import Everyone, announce
 from judging.queue.runners.locks import lock_with_members, runners_lock
 from judging.queue.runners.operations import retag_runners
-from runners.models import DEFAULT_POOL, Loan, Pool, Runner, RunnerState
+from runners.models import DEFAULT_POOL, Loan, Pool, Runner, RunnerState, reserved_loans
 from runners.registration import clean_tags, note_pools
 
 _USE = f"""
@@ -42,6 +42,19 @@ def use() -> dict[str, Use]:
     with connection.cursor() as cursor:
         cursor.execute(_USE)
         return {pool: Use(*counts) for pool, *counts in cursor.fetchall()}
+
+
+def is_in_use(pool: str) -> bool:
+    """Return True if a runner, a contest, a part, a fallback or a reservation names this pool."""
+    is_reserved = Reservation.objects.filter(pool=pool).exists()
+    is_fallback = Pool.objects.filter(fallback__name=pool).exists()
+    return is_reserved or is_fallback or _is_returned_to(pool) or pool in use()
+
+
+def _is_returned_to(pool: str) -> bool:
+    """Return True if the end of a reservation will bring a runner or a contest back to this pool."""
+    runners = reserved_loans().filter(pools_before__contains=[pool])
+    return runners.exists() or Reservation.objects.filter(pools_before__contains=[pool]).exists()
 
 
 def judged_in(pool: str) -> Q:
@@ -105,17 +118,20 @@ def _lock(rows: QuerySet[Any]) -> None:
 
 def _rename_tags(pool: str, new: str) -> int:
     """Rename a pool on its runners and their loans, and return the number of runners."""
-    runners = Runner.objects.filter(tags__contains=[pool], fleet=None).exclude(state=RunnerState.REVOKED)
+    # Revoked runners too, because a reinstalled runner is offered its old key's pools.
+    runners = Runner.objects.filter(tags__contains=[pool], fleet=None)
+    count = runners.exclude(state=RunnerState.REVOKED).count()
     # Locked, because a key that waits for approval can join a fleet.
     lock_with_members(list(runners.values_list("id", flat=True)))
     tags = dict(runners.values_list("id", "tags"))
     # A runner stays borrowed unless one of the two pools is its own.
-    lent = set(Loan.objects.filter(pool=pool).values_list("runner", flat=True))
+    lent = set(Loan.objects.filter(pool=pool, pools_before=None).values_list("runner", flat=True))
     Loan.objects.filter(runner__in=tags.keys() - lent, pool=new).delete()
+    reserved_loans().filter(pool=pool).update(pool=new)
     borrowed = [runner for runner in lent & tags.keys() if new not in tags[runner]]
     Loan.objects.bulk_create([Loan(runner_id=runner, pool=new) for runner in borrowed], ignore_conflicts=True)
     retag_runners({runner: _renamed(its_tags, pool, new) for runner, its_tags in tags.items()})
-    return len(tags)
+    return count
 
 
 def _must_stay_apart(pool: str, new: str) -> None:
@@ -130,12 +146,12 @@ def _must_stay_apart(pool: str, new: str) -> None:
         return
     in_new = Runner.objects.filter(tags__contains=[new], fleet=None).exclude(state=RunnerState.REVOKED)
     others = (
-        in_new.exclude(id__in=room.runners.values("runner")),
+        in_new.exclude(id__in=reserved_loans().filter(pool=pool).values("runner")),
         Activity.objects.filter(pools__contains=[new]).exclude(id=room.activity_id),
         Round.objects.filter(pools__contains=[new]).exclude(activity=room.activity_id),
         Pool.objects.filter(fallback__name=new),
     )
-    if new == DEFAULT_POOL or any(found.exists() for found in others):
+    if new == DEFAULT_POOL or _is_returned_to(new) or any(found.exists() for found in others):
         raise RoomTaken(f"{pool} is reserved, and {new} is in use: the two cannot become one.")
 
 
@@ -143,10 +159,10 @@ def _rename_reserved(pool: str, new: str) -> None:
     """Rename the room itself, and what activities and machines get back."""
     for each in Reservation.objects.filter(pools_before__contains=[pool]):
         Reservation.objects.filter(id=each.id).update(pools_before=_renamed(each.pools_before, pool, new))
-    reserved = list(ReservedRunner.objects.filter(tags_before__contains=[pool]))
-    for kept in reserved:
-        kept.tags_before = _renamed(kept.tags_before, pool, new)
-    ReservedRunner.objects.bulk_update(reserved, ["tags_before"])
+    loans = list(reserved_loans().filter(pools_before__contains=[pool]))
+    for loan in loans:
+        loan.pools_before = _renamed(loan.pools_before or [], pool, new)
+    Loan.objects.bulk_update(loans, ["pools_before"])
     Reservation.objects.filter(pool=pool).update(pool=new)
 
 

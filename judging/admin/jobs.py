@@ -11,12 +11,13 @@ from unfold.contrib.filters.admin import ChoicesCheckboxFilter
 from unfold.enums import ActionVariant
 
 from config.shared.admin import html
-from config.shared.admin.confirmation import ConfirmPasswordMixin
+from config.shared.admin.confirmation import ConfirmPasswordMixin, ConfirmSummaryMixin
 from config.shared.admin.decorators import DialogTexts, column, dialog_action
 from config.shared.admin.filters import MomentFilter
 from config.shared.admin.forms import ActionForm, NoteForm, ReasonForm
 from config.shared.admin.options import ReadOnlyAdmin
 from config.shared.admin.search import SearchByIdMixin, is_named
+from config.shared.confirmation import digest_of
 from config.shared.database import Clock
 from config.shared.signing import actor
 from judging import queue
@@ -61,8 +62,11 @@ class CancelJobForm(EndLeaseMixin, ReasonForm):
     reason_help_text = "Readers of the $contest's final results find this in the audit log."
 
 
-class ReturnJobForm(EndLeaseMixin, NoteForm):
-    """Confirm that a job goes back to the queue."""
+class ReturnJobForm(EndLeaseMixin, ConfirmSummaryMixin, NoteForm):
+    """Confirm that a job goes back to the queue. Ask again if it has another lease by now."""
+
+    def get_digest(self) -> str:
+        return digest_of(self.obj.fence)
 
 
 class VoidJobForm(ConfirmPasswordMixin, ReasonForm):
@@ -203,7 +207,7 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
         is_available=lambda row: row.state == JobState.RUNNING,
     )
     def give_back(self, request: HttpRequest, job: Job, form: ReturnJobForm) -> str:
-        queue.give_back(job.id, by=actor(request), reason=form.cleaned_data["reason"])
+        queue.give_back(job.id, by=actor(request), reason=form.cleaned_data["reason"], token=job.token)
         return "The job is back in the queue."
 
     @dialog_action(

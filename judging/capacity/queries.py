@@ -224,10 +224,19 @@ def asking_for_approval() -> QuerySet[Runner]:
     return pending.alias(is_heard=_is_heard()).filter(Q(last_seen_at=None) | Q(is_heard=True))
 
 
-def silent_namesakes(names: Iterable[Any]) -> QuerySet[Runner]:
-    """Return the approved single runners with these names that are silent and not yet replaced."""
-    runners = Runner.objects.filter(~IS_FLEET, name__in=names, state=RunnerState.APPROVED, fleet=None)
-    return with_contact(runners).filter(is_heard=False, has_successor=False).order_by(BY_NAME)
+def earlier_namesakes(names: Iterable[Any]) -> QuerySet[Runner]:
+    """Return the single runners with these names that a pending key may replace.
+
+    An approved runner must be silent, or not have called since that key registered. A revoked
+    runner must be the last of its name that was approved.
+    """
+    namesakes = Runner.objects.filter(name=OuterRef("name"))
+    new_keys = namesakes.filter(state=RunnerState.PENDING, registered_at__gt=OuterRef("last_seen_at"))
+    is_quiet = Q(state=RunnerState.APPROVED, has_successor=False) & (Q(is_heard=False) | Exists(new_keys))
+    successors = namesakes.filter(approved_at__gt=OuterRef("approved_at"))
+    is_revoked = Q(state=RunnerState.REVOKED, approved_at__isnull=False) & ~Exists(successors)
+    runners = Runner.objects.filter(~IS_FLEET, name__in=names, fleet=None)
+    return with_contact(runners).filter(is_quiet | is_revoked).order_by(BY_NAME, "id")
 
 
 def pending_runners() -> int:

@@ -9,16 +9,19 @@ from judging.text import storable
 from judging.transactions import one_transaction
 
 
-def give_back(job: UUID, *, by: str, reason: str) -> None:
+def give_back(job: UUID, *, by: str, reason: str, token: UUID | None = None) -> None:
     """Requeue a running job. Its lease counts as a try, but this never fails the job.
 
-    Raises NotFound, and JobStateWrong if no runner holds the job.
+    With a `token`, only that lease is ended. Raises NotFound, and JobStateWrong if no runner holds
+    the job, or if it has another lease.
     """
     with one_transaction():
         locked = lock_job(job)
         row = locked.jobs[job]
         if row.state is not JobState.RUNNING or row.outcome is not None:
             raise JobStateWrong("No runner holds this job.")
+        if token is not None and row.token != token:
+            raise JobStateWrong("The job has another lease by now.")
         words = storable(reason) or None
         locked.end_lease(job, RecordType.REQUEUED, actor=by, cause=Cause.OPERATOR, reason=words)
         locked.write()

@@ -1,35 +1,48 @@
 """The forms of the actions on runners."""
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterable
+from datetime import timedelta
 from functools import cached_property
 from typing import Any
 from uuid import UUID
 
 from django import forms
 from django.db.models import Q, QuerySet
-from django.utils.html import format_html
+from django.utils.html import escape, format_html
 from unfold.widgets import UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin import html
 from config.shared.admin.confirmation import ConfirmPasswordMixin, ConfirmSummaryMixin
 from config.shared.admin.forms import NoteForm, ReasonForm
 from config.shared.confirmation import digest_of
+from config.shared.contests import contests
 from config.shared.signing import actor
 from judging.capacity import waits
-from judging.capacity.queries import silent_namesakes
+from judging.capacity.coverage import expected_work
+from judging.capacity.queries import earlier_namesakes
 from judging.errors import FleetDecides, Refusal
 from judging.files.images import IMAGE_TYPE
 from judging.markup import pieces
 from judging.models import Job
-from judging.queue.runners.operations import FLEET_IS_PAUSED, end_keys, pause_runners, retag_runners, take_back_revoked
+from judging.queue.runners.fallbacks import fallback_names
+from judging.queue.runners.operations import (
+    FLEET_IS_PAUSED,
+    end_keys,
+    pause_runners,
+    retag_runners,
+    tags_once_approved,
+    take_back_revoked,
+)
 from judging.rules.states import JobState
 from judging.text import listed, many
 from runners.admin.pool_choice import PoolChoiceMixin, RetagMixin
 from runners.admin.stranding import RunnersLockMixin, StrandingMixin
-from runners.models import ChannelKey, Runner, RunnerState
+from runners.models import ChannelKey, Runner, RunnerState, pools_of
 
 MOST_NAMED = 8
+ANY_TIME = timedelta(days=3650)
+"""The jury tries its solutions long before a contest, so every coming contest counts."""
 
 
 def held_by(runners: Iterable[Runner]) -> QuerySet[Job]:
@@ -46,7 +59,7 @@ class RunnerNameMixin(RunnersLockMixin):
 
 
 class ApproveRunnerForm(ConfirmSummaryMixin, ConfirmPasswordMixin, RunnerNameMixin):
-    """Ask if the operator compared the fingerprints. A key with a silent runner's name can take that runner's place."""
+    """Ask if the operator compared the fingerprints. A key with an earlier runner's name can take that runner's place."""
 
     compared = forms.BooleanField(
         label="I have compared the fingerprint with the one that the runner shows",
@@ -62,11 +75,17 @@ class ApproveRunnerForm(ConfirmSummaryMixin, ConfirmPasswordMixin, RunnerNameMix
         self.revoked: set[UUID] = set()
         earlier = list(self.predecessors.values())
         is_single = len(self.objects) == 1
-        pools = listed(sorted({pool for runner in earlier for pool in runner.pools}))
-        self.fields["takes_pools"].label = f"Give it the old runner's pools: {pools}" if is_single else "Give each its old runner's pools"
-        self.fields["revokes_old"].label = "Revoke the old key" if len(earlier) == 1 else f"Revoke the {len(earlier)} old keys"
-        for name, permission in (("takes_pools", "runners.retag_runner"), ("revokes_old", "runners.revoke_runner")):
-            if not earlier or not self.request.user.has_perm(permission):
+        pools = {pool for runner in earlier for pool in runner.pools}
+        label = f"Give it the old runner's pools: {listed(sorted(pools))}" if is_single else "Give each its old runner's pools"
+        if reserved := sorted(pools & contests().reserved_pools()):
+            label += f". That includes its place in the reservation of {listed(reserved)}"
+        self.fields["takes_pools"].label = label
+        self.fields["takes_pools"].help_text = escape(self.access_in(pools))
+        live = [runner for runner in earlier if runner.state != RunnerState.REVOKED]
+        self.fields["revokes_old"].label = "Revoke the old key" if len(live) == 1 else f"Revoke the {len(live)} old keys"
+        offers = (("takes_pools", earlier, "runners.retag_runner"), ("revokes_old", live, "runners.revoke_runner"))
+        for name, concerned, permission in offers:
+            if not concerned or not self.request.user.has_perm(permission):
                 del self.fields[name]
         if "revokes_old" not in self.fields:
             self.fields.pop("password", None)
@@ -86,18 +105,53 @@ class ApproveRunnerForm(ConfirmSummaryMixin, ConfirmPasswordMixin, RunnerNameMix
 
     @cached_property
     def namesakes(self) -> list[Runner]:
-        return list(silent_namesakes([runner.name for runner in self.objects if runner.state == RunnerState.PENDING]))
+        return list(earlier_namesakes([runner.name for runner in self.objects if runner.state == RunnerState.PENDING]))
+
+    @cached_property
+    def tags(self) -> dict[UUID, list[str]]:
+        """Return each key's tags after its approval, unless it takes an old runner's place."""
+        tags = {runner.id: runner.tags for runner in self.objects}
+        pending = [runner for runner in self.objects if runner.state == RunnerState.PENDING]
+        return tags | {key.id: tags_once_approved(key) for key in pending}
+
+    @cached_property
+    def readable(self) -> dict[str, set[str]]:
+        """Return the titles of the contests that each pool judges, also as a fallback."""
+        fallbacks = fallback_names()
+        titles = defaultdict(set)
+        for work in expected_work(ANY_TIME):
+            for pool in work.pools:
+                titles[pool].add(work.title)
+                if pool in fallbacks:
+                    titles[fallbacks[pool]].add(work.title)
+        return titles
+
+    def access_in(self, pools: Iterable[str]) -> str:
+        titles = {title for pool in pools for title in self.readable.get(pool, ())}
+        if not titles:
+            return "No running or coming contest is judged there."
+        return f"There it can read the tests of {listed(sorted(titles), most=MOST_NAMED)}."
+
+    def _pools_of(self, key: Runner) -> str:
+        """Say which pools a key has asked for, and which it will serve."""
+        pools = sorted(pools_of(self.tags[key.id]))
+        words = f"It asks for {', '.join(sorted(key.pools))}."
+        if barred := sorted(key.pools.difference(pools)):
+            words += f" No key joins a reserved pool ({', '.join(barred)}) by its own choice,"
+            words += f" so it will serve {', '.join(pools)}."
+        return f"{words} {self.access_in(pools)}"
 
     def get_digest(self) -> str:
-        return digest_of([f"{old.id} {sorted(old.pools)}" for old in self.predecessors.values()])
+        earlier = [(old.id, sorted(old.pools), self.access_in(old.pools)) for old in self.predecessors.values()]
+        return digest_of([earlier, [self._pools_of(key) for key in self.objects]])
 
     def get_summary(self) -> Iterable[object]:
         for runner in self.objects:
             yield html.part("runners/name_cell", row=runner, whole_key=True)
+            yield self._pools_of(runner)
             if earlier := [old for old in self.namesakes if old.name == runner.name]:
-                keys = listed(f"{old} in {', '.join(sorted(old.pools))}" for old in earlier)
-                verb = "is" if len(earlier) == 1 else "are"
-                yield f"It may have been reinstalled: {keys} {verb} approved and not connected. But anybody can register with that name."
+                keys = listed(_as_predecessor(old) for old in earlier)
+                yield f"It may have been reinstalled: {keys}. But anybody can register with that name."
         if waiting := waits.heaps():
             yield f"May take {_share(self.objects, waiting)} now."
 
@@ -113,6 +167,11 @@ class ApproveRunnerForm(ConfirmSummaryMixin, ConfirmPasswordMixin, RunnerNameMix
         except Refusal as refusal:
             return f"{done} {refusal.detail}"
         return f"{done} {many(len(back), 'job')} went back to the queue." if back else done
+
+
+def _as_predecessor(runner: Runner) -> str:
+    state = "revoked" if runner.state == RunnerState.REVOKED else "approved but has stopped calling"
+    return f"{runner} in {', '.join(sorted(runner.pools))} is {state}"
 
 
 def _share(runners: Iterable[Runner], waiting: list[waits.Heap]) -> str:

@@ -25,12 +25,12 @@ from judging.capacity.runner_states import working
 from judging.capacity.spare_runners import MOST_PROPOSED
 from judging.capacity.survey import Survey
 from judging.models import Result
-from judging.queue.runners.loans import return_loans
+from judging.queue.runners.loans import Move, plan_return, return_loans
 from judging.queue.runners.operations import retag_runners
 from judging.text import identifier, listed
 from runners.admin.pool_choice import only_the_first, pool_names, runner_choices
 from runners.admin.stranding import LOOK_AHEAD, RunnersLockMixin, StrandingMixin
-from runners.models import BY_NAME, DEFAULT_POOL, Runner, RunnerState, lent_to, serves
+from runners.models import BY_NAME, DEFAULT_POOL, Runner, RunnerState, serves
 
 MOST_RUNNERS = 500
 POOL_NOTES = Hook[Callable[[str], Iterable[str]]]()
@@ -38,10 +38,10 @@ POOL_NOTES = Hook[Callable[[str], Iterable[str]]]()
 
 
 class Reserved(NamedTuple):
-    """A pool's reservation. `summary` says what `give_back` restores."""
+    """A pool's reservation. `moves` and `summary` say where its runners and its contest return to."""
 
     contest: Any
-    runners: list[Runner]
+    moves: list[Move]
     summary: list[str]
     give_back: Callable[[], object]
 
@@ -53,6 +53,32 @@ RESERVE = "contests.reserve_room"
 
 def reservation_of(pool: str) -> Reserved | None:
     return next(filter(None, (find(pool) for find in RESERVATIONS)), None)
+
+
+def loan_notes(runner: Runner) -> Iterable[str]:
+    """Yield a sentence for each pool that has borrowed or reserved a runner."""
+    for loan in runner.loans.order_by("pool"):
+        reserved = reservation_of(loan.pool) if loan.is_reserved else None
+        if reserved is None:
+            yield f"Borrowed by {loan.pool}."
+            continue
+        for move in reserved.moves:
+            if move.runner == runner:
+                yield f"Reserved for {reserved.contest.title}. It goes back to {', '.join(move.pools)}."
+
+
+def runners_of(moves: Iterable[Move]) -> list[Runner]:
+    """Return the runners that a dialog names. Revoked ones are left out."""
+    return [move.runner for move in moves if move.runner.state != RunnerState.REVOKED]
+
+
+def _destinations(moves: Iterable[Move]) -> Iterable[str]:
+    by_pools = defaultdict(list)
+    for move in moves:
+        by_pools[", ".join(move.pools)].append(move)
+    for pools, alike in by_pools.items():
+        if names := [runner.name for runner in runners_of(alike)]:
+            yield f"Back to {pools}: {listed(names, most=MOST_RUNNERS)}."
 
 
 class PoolMembersForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
@@ -89,13 +115,17 @@ class PoolMembersForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
         return self.pool
 
     def get_digest(self) -> str:
-        return digest_of(sorted(self.members))
+        return digest_of([sorted(self.members), self.notes])
+
+    @cached_property
+    def notes(self) -> list[str]:
+        return [note for notes_on in POOL_NOTES for note in notes_on(self.pool)]
 
     def get_refusal(self) -> str:
         return "" if self.offered else "There is no runner yet. Add one under Runners."
 
     def get_summary(self) -> list[str]:
-        notes = [note for notes_on in POOL_NOTES for note in notes_on(self.pool)]
+        notes = list(self.notes)
         if self.proposed and (warning := unequal_with(self.pool, self.proposed, database_now())):
             notes.append(warning)
         if cut := only_the_first(len(self.offered), MOST_RUNNERS, self.choosable, "runners"):
@@ -163,7 +193,8 @@ class GiveBackForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
 
     def __init__(self, *args: Any, request: HttpRequest, obj: Any) -> None:
         self.pool = self.get_pool(obj)
-        self.lent = list(lent_to(self.pool))
+        self.loans = plan_return(self.pool)
+        self.lent = runners_of(self.loans)
         self.reserved = reservation_of(self.pool) if request.user.has_perm(RESERVE) else None
         super().__init__(*args, request=request, obj=obj)
         if not self.reserved:
@@ -180,15 +211,18 @@ class GiveBackForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
         return self.reserved if not self.is_bound or self.cleaned_data.get("ends_reservation") else None
 
     def get_digest(self) -> str:
-        return digest_of([runner.id for runner in self.lent] + (self.reserved.summary if self.reserved else []))
+        return digest_of([[runner.id for runner in self.lent], *self.get_summary()])
 
     def get_refusal(self) -> str:
         return "" if self.lent or self.reserved else "This pool has no runners that you can give back."
 
     def get_summary(self) -> Iterable[str]:
-        for runner in self.lent:
-            yield f"{runner.name} keeps {', '.join(sorted(runner.pools - {self.pool}))}."
-        yield from self.reserved.summary if self.reserved else ()
+        yield from _destinations(self.loans)
+        if self.reserved:
+            if self.lent:
+                yield "When the reservation ends:"
+            yield from _destinations(move for move in self.reserved.moves if move not in self.loans)
+            yield from self.reserved.summary
 
     def give_back(self) -> None:
         if self.ending:

@@ -31,6 +31,7 @@ from judging.capacity.survey import Survey
 from judging.capacity.why_waiting import URGENT
 from judging.errors import Refusal
 from judging.models import Job
+from judging.queue.runners.loans import record_borrowed
 from judging.queue.runners.locks import runners_lock
 from judging.queue.runners.operations import resume_runners
 from judging.rules.states import JobState
@@ -38,8 +39,8 @@ from judging.text import listed, many
 from runners.admin.fallback import FallbackForm, outlook_of
 from runners.admin.performance import add_standing
 from runners.admin.pool_choice import pool_name
-from runners.admin.pool_members import GiveBackForm, PoolMembersForm, ResumePoolForm, paused_in, reservation_of
-from runners.models import BY_NAME, Loan, Pool, Runner, RunnerState, lent_to, pools_of, serves
+from runners.admin.pool_members import GiveBackForm, PoolMembersForm, ResumePoolForm, paused_in, reservation_of, runners_of
+from runners.models import BY_NAME, Pool, Runner, RunnerState, lent_to, pools_of, serves
 
 MOST_WAITING = 20
 HARDWARE = ["architecture", "cpu", "memory_mib", "disk_mib", "network"]
@@ -143,6 +144,7 @@ class PoolAdmin(BaseAdmin):
             "pool": pool,
             "runners": runners,
             "reserved": reservation_of(pool.name),
+            "reserved_runners": len(runners) - lent_to(pool.name).count(),
             "lent": _names(lent_to(pool.name)),
             "outlook": outlook_of(pool.name, pool.fallback.name) if pool.fallback else None,
             "helped": list(pool.helped_pools.all()),
@@ -167,8 +169,7 @@ class PoolAdmin(BaseAdmin):
         for runner, tags in form.cleaned_data["changes"]:
             moves["Left" if pool.name in runner.pools else joining].append(runner)
             runner.tags = tags
-        loans = [Loan(runner=runner, pool=pool.name) for runner in moves.get("Borrowed", ())]
-        Loan.objects.bulk_create(loans, ignore_conflicts=True)
+        record_borrowed(moves.get("Borrowed", []), pool=pool.name)
         _log_pools(request, chain(*moves.values()), form)
         who = "".join(f" {move}: {_names(runners)}." for move, runners in moves.items())
         return f"{pool.name} has {many(form.choosable.filter(serves(pool.name)).count(), 'runner')} now.{who}"
@@ -210,7 +211,7 @@ class PoolAdmin(BaseAdmin):
         is_available=lambda pool: lent_to(pool.name).exists() or bool(reservation_of(pool.name)),
     )
     def give_back(self, request: HttpRequest, pool: Pool, form: GiveBackForm) -> str | Redirect:
-        leaving = [*form.lent, *(form.ending.runners if form.ending else ())]
+        leaving = runners_of(form.ending.moves) if form.ending else form.lent
         if not leaving and not form.ending:
             raise Refusal(form.get_refusal() or "This pool has no borrowed runners.")
         form.give_back()

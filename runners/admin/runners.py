@@ -28,6 +28,7 @@ from judging.files.file_responses import saved
 from judging.markup.json_preview import document
 from judging.models import Job, LeaseToken, RunnerAttachment
 from judging.queue.runners.blame import blamed_runners, recent_leases
+from judging.queue.runners.loans import take_place
 from judging.queue.runners.operations import end_keys, pause_runners, resume_runners, retag_runners, take_back_revoked
 from judging.rules.states import JobState
 from judging.text import listed, many
@@ -35,10 +36,11 @@ from runners.admin import forms
 from runners.admin.filters import ConnectedFilter, FleetFilter, PausedFilter, PoolFilter
 from runners.admin.fleet_actions import FleetActionsMixin
 from runners.admin.performance import add_standing
+from runners.admin.pool_members import loan_notes
 from runners.admin.runner_actions import ChannelActionsMixin
 from runners.admin.setup import setup_for
 from runners.agent.rules.language_table import languages
-from runners.models import BY_NAME, Loan, Runner, RunnerState, pools_of
+from runners.models import BY_NAME, Runner, RunnerState, pools_of
 
 MOST_DELIVERIES = 30
 MOST_PENDING = 20
@@ -112,18 +114,17 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
         message = f"{runner.name} is approved and may judge now."
         if runner.paused_at:
             message = f"{runner.name} is approved, and may judge once you resume it."
+        tags = form.tags[runner.id]
         queue.approve(runner.id)
         if earlier and form.cleaned_data.get("takes_pools"):
-            pools = sorted(earlier.pools)
-            retag_runners({runner.id: pools})
-            # A borrowed runner stays borrowed, so that it is given back.
-            loans = [Loan(runner=runner, pool=loan.pool) for loan in earlier.loans.all()]
-            Loan.objects.bulk_create(loans, ignore_conflicts=True)
-            message += f" It serves {', '.join(pools)}."
+            take_place(runner, of=earlier)
+            tags = earlier.tags
+        if tags or runner.tags:
+            message += f" It serves {', '.join(sorted(pools_of(tags)))}."
         if not form.cleaned_data.get("revokes_old"):
             return message
         form.approvals.append(message)
-        if earlier:
+        if earlier and earlier.state != RunnerState.REVOKED:
             form.revoked.update(end_keys([earlier.id], reason="It was reinstalled."))
             log_changes(request, {earlier: f"{runner.name} is revoked: it was reinstalled."}, form)
         return Afterwards(message, form.take_jobs_back)
@@ -338,6 +339,7 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
         return {
             "connected": answers(row),
             "languages": _languages_of(row),
+            "loans": list(loan_notes(row)),
             "held": list(held.order_by("lease_until")[:100]),
             "deliveries": list(lately[:MOST_DELIVERIES]),
             "blamed": None if row.paused_at or row.revoked_at else blamed_runners(recent_leases()).get(row.id),

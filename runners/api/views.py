@@ -146,7 +146,7 @@ class RunnerViewSet(ActsViewSet):
     @extend_schema(request=None, responses=RunnerDocument)
     @action(detail=True, methods=["post"], required_permission="runners.approve_runner")
     def approve(self, request: Request, runner: UUID) -> Response:
-        """Let a pending key judge."""
+        """Let a pending key judge. It loses the reserved pools that it has asked for."""
         with runners_lock():
             queue.approve(runner)
             return self._done(runner, "Approved.")

@@ -6,7 +6,8 @@ from datetime import timedelta
 from contests.models import Activity
 from judging import queue
 from judging.alerts.current import current_alerts
-from runners.models import Loan, Runner
+from judging.queue.runners.loans import record_borrowed
+from runners.models import Runner
 from tests.support.queue import claimed, report
 
 UNSAFE = '{"isolated":false}'
@@ -41,5 +42,5 @@ def alerts(kind):
 def lend(name, pool):
     runner = runners(name).get()
     queue.retag(runner.id, tags=[*runner.pools, pool])
-    Loan.objects.create(runner=runner, pool=pool)
+    record_borrowed([runner], pool=pool)
     return runner.id

@@ -12,14 +12,14 @@ from config.shared.admin.confirmation import ConfirmWarningsMixin
 from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.extensions import AdminExtension, register_extension
 from config.shared.admin.forms import NoteForm
-from contests.models import Activity, Reservation, ReservedRunner, Round
+from contests.models import Activity, Reservation, Round
 from contests.pools import usage
 from judging.text import many
 from runners.admin.fallback import fallbacks_changed_by_merge
 from runners.admin.pool_choice import pool_name
 from runners.admin.pool_members import POOL_NOTES
 from runners.admin.stranding import RunnersLockMixin
-from runners.models import DEFAULT_POOL, Pool, Runner
+from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState, reserved_loans
 
 MOST_LISTED = 100
 
@@ -62,7 +62,7 @@ def reservation_notes(pool: str) -> list[str]:
     notes = []
     if reservation := Reservation.objects.filter(pool=pool).select_related("activity").first():
         notes.append(f"This pool is reserved for {reservation.activity}.")
-    elsewhere = ReservedRunner.objects.exclude(reservation__pool=pool).values("runner")
+    elsewhere = reserved_loans().exclude(pool=pool).exclude(runner__state=RunnerState.REVOKED).values("runner")
     if names := ", ".join(Runner.objects.filter(id__in=elsewhere).order_by("name").values_list("name", flat=True)):
         notes.append(f"Reserved for a contest in another pool: {names}.")
     return notes

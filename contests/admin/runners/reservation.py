@@ -1,6 +1,5 @@
 """The dialogs that set runners apart for an activity and give them back."""
 
-from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from datetime import timedelta
 from functools import partial
@@ -12,7 +11,7 @@ from django.db.models import Q
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget
 
 from config.shared.admin.forms import NoteForm
-from contests.models import Activity, Reservation, ReservedRunner
+from contests.models import Activity, Reservation
 from contests.pools import reservation
 from judging.capacity.machines import unequal_to_fallback
 from judging.capacity.queries import with_contact
@@ -21,7 +20,7 @@ from judging.text import listed
 from runners.admin.pool_choice import only_the_first, pool_name, runner_choices
 from runners.admin.pool_members import RESERVATIONS, GiveBackForm, Reserved
 from runners.admin.stranding import StrandingMixin
-from runners.models import BY_NAME, Pool, Runner, RunnerState, pools_of
+from runners.models import BY_NAME, Pool, Runner, RunnerState, pools_of, reserved_loans
 
 MOST_MACHINES = 500
 LASTS = timedelta(days=3650)
@@ -61,7 +60,7 @@ class ReserveRunnersForm(StrandingMixin, NoteForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.initial["pool"] = f"room-{self.obj.slug.lower()}"[:64]
-        taken = ReservedRunner.objects.values("runner")
+        taken = reserved_loans().values("runner")
         free = Runner.objects.filter(state=RunnerState.APPROVED, fleet=None).exclude(id__in=taken).order_by(BY_NAME, "id")
         self.machines = {row.id: row for row in with_contact(free)[:MOST_MACHINES]}
         field: Any = self.fields["runners"]
@@ -131,15 +130,17 @@ def reserved_as(pool: str) -> Reserved | None:
     room = Reservation.objects.filter(pool=pool).select_related("activity").first()
     if room is None:
         return None
-    kept = dict(room.runners.values_list("runner", "tags_before"))
-    runners = list(Runner.objects.filter(id__in=kept).order_by(BY_NAME, "id"))
-    returning = defaultdict(list)
-    for runner in runners:
-        returning[", ".join(pools_of(kept[runner.id]))].append(runner.name)
-    if room.activity.pools == [pool]:
-        returning[", ".join(pools_of(room.pools_before))].append(room.activity.title)
-    summary = [f"Back to {pools}: {listed(names, most=MOST_MACHINES)}." for pools, names in returning.items()]
-    if room.activity.pools == [pool] and (helpers := _fallbacks_of(room.pools_before)) != _fallbacks_of([pool]):
-        fallback = f"the fallback {listed(helpers)}" if helpers else "no fallback"
-        summary.append(f"{room.activity.title} then has {fallback}.")
-    return Reserved(room.activity, runners, summary, partial(reservation.give_back, room.activity_id))
+    ending, title = reservation.plan_ending(room), room.activity.title
+    summary = []
+    if ending.contest_pools is None:
+        summary.append(f"{title} stays in {', '.join(pools_of(room.activity.pools))}.")
+    else:
+        summary.append(f"{title} goes back to {', '.join(ending.contest_pools)}.")
+        helpers = _fallbacks_of(ending.contest_pools)
+        if helpers != _fallbacks_of(room.activity.pools):
+            fallback = f"the fallback {listed(helpers)}" if helpers else "no fallback"
+            summary.append(f"{title} then has {fallback}.")
+    for part, pools in ending.parts.items():
+        summary.append(f"{part.title} is then judged in {', '.join(pools) or f'the pools of {title}'}.")
+    give_back = partial(reservation.give_back, room.activity_id)
+    return Reserved(room.activity, ending.moves, summary, give_back)

@@ -104,7 +104,7 @@ def reinstalled(survey: Survey, pools: Collection[str] = ()) -> str:
 
 
 def _maybe_reinstalled(_survey: Survey) -> list[Runner]:
-    return list(queries.silent_namesakes(queries.asking_for_approval().values("name")))
+    return list(queries.earlier_namesakes(queries.asking_for_approval().values("name")))
 
 
 def _about(runner: Runner, kind: Kind, headline: str, remedy: str, **details: Any) -> Alert:

@@ -5,6 +5,7 @@ operation has locked, so each operation uses the same few statements for any num
 """
 
 import json
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from uuid import UUID
 
@@ -12,6 +13,7 @@ from django.conf import settings
 from django.db import connection
 from django.db.models import Q, QuerySet
 
+from config.shared.contests import contests
 from config.shared.database import Clock
 from judging.errors import (
     FleetDecides,
@@ -47,10 +49,22 @@ def _named(runners: Collection[UUID]) -> QuerySet[Runner]:
     return Runner.objects.filter(id__in=runners).only("name", "tags")
 
 
+def tags_once_approved(key: Runner) -> list[str]:
+    """Return the tags that a pending key keeps. Only an operator can put it into a reserved pool."""
+    barred = contests().reserved_pools().intersection(key.tags)
+    if barred:
+        barred -= set(key.loans.values_list("pool", flat=True))
+    return [tag for tag in key.tags if tag not in barred]
+
+
 def approve(runner: UUID) -> None:
     """Approve a pending runner. Raises NotFound, and RunnerRevoked if it was revoked meanwhile."""
     with runners_lock():
         pending = list(_named([runner]).filter(state=RunnerState.PENDING))
+        for key in pending:
+            tags = tags_once_approved(key)
+            if tags != key.tags:
+                key.tags = retag(runner, tags=tags)
         if registration.approve(runner):
             note_in_pools("approved", pending)
             return
@@ -180,7 +194,7 @@ def retag_runners(tags: Mapping[UUID, Iterable[str]]) -> dict[UUID, list[str]]:
         before = list(_named(kept))
         with connection.cursor() as cursor:
             cursor.execute(_RETAG, [json.dumps(by_text), concerned])
-        _end_loans(kept)
+        _update_loans(before, by_text)
         note_pools({tag for its_tags in kept.values() for tag in its_tags})
         _note_retags(before, by_text)
         announce(*map(Concerns, concerned))
@@ -198,17 +212,31 @@ def _note_retags(runners: Iterable[Runner], tags: Mapping[str, list[str]]) -> No
     note_changes(changes, action=RETAGGED)
 
 
-def _end_loans(tags: Mapping[UUID, list[str]]) -> None:
-    """End a runner's loan if the runner has left that pool, or has no pool of its own to return to."""
-    loans = list(Loan.objects.filter(runner__in=tags))
-    lent = {(loan.runner_id, loan.pool) for loan in loans}
-    ended = []
-    for loan in loans:
-        runner = loan.runner_id
-        has_own_pool = any((runner, pool) not in lent for pool in pools_of(tags[runner]))
-        if loan.pool not in tags[runner] or not has_own_pool:
-            ended.append(loan.id)
+def _update_loans(runners: Collection[Runner], tags: Mapping[str, list[str]]) -> None:
+    """End and begin the loans of runners that get these tags.
+
+    A loan ends if the runner has left that pool, or has no pool of its own to return to. A runner
+    that joins a reserved pool is reserved, and remembers the pools that it has left.
+    """
+    reserved_pools = contests().reserved_pools()
+    loans_by_runner = defaultdict(list)
+    for loan in Loan.objects.filter(runner__in=runners):
+        loans_by_runner[loan.runner_id].append(loan)
+
+    ended, begun = [], []
+    for runner in runners:
+        loans = loans_by_runner[runner.id]
+        pools = set(pools_of(tags[str(runner.id)]))
+        has_own_pool = pools - {loan.pool for loan in loans if not loan.is_reserved}
+        left = runner.pools - pools - reserved_pools - {loan.pool for loan in loans}
+        for loan in loans:
+            if loan.pool not in pools or not has_own_pool:
+                ended.append(loan.id)
+                left = left.union(loan.pools_before or ())
+        joined = (pools - runner.pools) & reserved_pools
+        begun += [Loan(runner=runner, pool=pool, pools_before=sorted(left)) for pool in joined]
     Loan.objects.filter(id__in=ended).delete()
+    Loan.objects.bulk_create(begun, ignore_conflicts=True)
 
 
 def forget(runner: UUID) -> None:

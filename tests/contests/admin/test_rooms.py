@@ -11,7 +11,7 @@ from contests.pools import reservation, routing, usage
 from judging import queue
 from judging.errors import NotFound
 from judging.models import Lane
-from runners.models import Pool, Runner
+from runners.models import Pool, Runner, reserved_loans
 from tests import factories
 from tests.factories import ActivityFactory, PoolFactory, RoundFactory
 from tests.support.reading import told, words
@@ -97,7 +97,7 @@ def test_who_else_would_wait_for_ever_is_told_first(client, finals, boxes):
     assert "No runner would be left for the waiting jobs of the type standard-io@1 in gpu" in words(answer)
     assert not Reservation.objects.exists()
     reserve(client, finals, boxes, anyway="on")
-    assert Reservation.objects.get().runners.count() == 3
+    assert reserved_loans().count() == 3
 
 
 def test_every_contest_that_would_have_no_machine_is_named_first(client, finals, boxes):
@@ -131,13 +131,15 @@ def test_a_crash_reserves_nothing_and_it_can_be_said_again(finals, boxes, monkey
     assert (tags(boxes[:1]), pools(finals)) == ([["hall-a"]], (["hall-a"], [["hall-a"]]))
 
 
-def test_what_was_retagged_by_hand_meanwhile_only_loses_the_room_s_name(finals, boxes):
+def test_what_was_retagged_meanwhile_keeps_its_new_pools_and_regains_its_own(finals, boxes):
     reservation.reserve(finals.id, runners=[boxes[0].id, boxes[1].id], pool="room-1")
     queue.retag(boxes[0].id, tags=["room-1", "new"])
+    routing.retag_activity(finals.id, pools=["room-1", "default"])
 
     reservation.give_back(finals.id)
 
-    assert tags(boxes[:2]) == [["new"], []]
+    assert tags(boxes[:2]) == [["hall-a", "new"], []]
+    assert pools(finals) == (["default", "hall-a"], [["default", "hall-a"]])
 
 
 def test_a_machine_is_in_one_room_only(finals, boxes):
@@ -155,13 +157,13 @@ def test_a_machine_is_in_one_room_only(finals, boxes):
     assert Reservation.objects.count() == 1
 
 
-def test_a_revoked_machine_stays_as_it_is(finals, boxes):
+def test_a_revoked_machine_goes_back_too_so_that_its_successor_finds_its_pools(finals, boxes):
     reservation.reserve(finals.id, runners=[boxes[0].id], pool="room-1")
     queue.revoke(boxes[0].id, by="user:1", reason="lost")
 
     reservation.give_back(finals.id)
 
-    assert tags(boxes[:1]) == [["room-1"]]
+    assert tags(boxes[:1]) == [["hall-a"]]
 
 
 def test_nothing_is_given_back_twice(client, finals):
@@ -229,3 +231,50 @@ def test_a_rename_that_was_cut_off_is_finished_by_saying_it_again(finals, boxes,
     assert Reservation.objects.get().pool == "aula"
     assert reservation.give_back(finals.id) == "aula"
     assert pools(finals) == (["hall-a"], [["hall-a"]])
+
+
+def test_a_pool_that_runners_will_return_to_cannot_be_reserved(finals, boxes):
+    reservation.reserve(finals.id, runners=[boxes[2].id], pool="room-1")
+
+    with pytest.raises(RoomTaken):
+        reservation.reserve(ActivityFactory().id, runners=[boxes[1].id], pool="gpu")
+
+
+def test_a_runner_and_a_part_that_joined_by_hand_leave_with_the_others(client, finals, boxes, room):
+    queue.retag(boxes[2].id, tags=["room-1"])
+    routing.retag_round(finals.rounds.get().id, pools=["room-1"])
+    page = words(client.get(f"/admin/runners/runner/{boxes[2].id}/change/"))
+
+    reservation.give_back(finals.id)
+
+    assert "Reserved for Finals. It goes back to gpu, hall-a." in page
+    assert (tags(boxes[2:]), pools(finals)) == ([["gpu", "hall-a"]], (["hall-a"], [["hall-a"]]))
+
+
+@pytest.mark.parametrize("door", ["page", "api"])
+def test_no_key_joins_a_reserved_pool_by_its_own_choice(client, room, door):
+    key = factories.pending_box(tags=("room-1", "gpu"))
+
+    if door == "page":
+        client.post(f"/admin/runners/runner/{key.id}/approve/", {"compared": "on"})
+    else:
+        client.post(f"/api/v1/runners/{key.id}/approve")
+
+    assert Runner.objects.values_list("state", "tags").get(id=key.id) == ("approved", ["gpu"])
+
+
+def test_an_operator_can_put_a_pending_key_into_a_reserved_pool(room):
+    key = factories.pending_box()
+    queue.retag(key.id, tags=["room-1"])
+
+    queue.approve(key.id)
+
+    assert tags([key]) == [["room-1"]]
+
+
+def test_approve_names_the_pools_that_a_key_asks_for_and_their_contests(client, finals):
+    key = factories.pending_box(tags=("hall-a",))
+
+    asked = words(client.get(f"/admin/runners/runner/{key.id}/approve/"))
+
+    assert "It asks for hall-a. There it can read the tests of Finals." in asked

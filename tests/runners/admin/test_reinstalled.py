@@ -6,6 +6,7 @@ import pytest
 
 from config.shared.database import database_now
 from contests.pools.routing import retag_activity
+from judging import queue
 from judging.alerts.current import current_alerts
 from runners.models import Runner, RunnerState
 from tests import factories
@@ -19,7 +20,7 @@ PASSWORD = "a long password of the operator"
 def silent(name):
     an_hour_ago = database_now() - timedelta(hours=1)
     runner = factories.RunnerFactory(name=name, tags=["hall"], state=RunnerState.APPROVED, last_seen_at=an_hour_ago)
-    Runner.objects.filter(id=runner.id).update(registered_at=an_hour_ago - timedelta(days=1))
+    Runner.objects.filter(id=runner.id).update(registered_at=an_hour_ago - timedelta(days=1), approved_at=an_hour_ago)
     return runner
 
 
@@ -119,3 +120,24 @@ def test_a_whole_room_is_replaced_at_once(old, new, operator):
     assert stored(new, second_new, stranger) == [("approved", ["hall"]), ("approved", ["hall"]), ("approved", [])]
     [answer] = told(operator)
     assert answer.endswith("Revoked 2 old keys.")
+
+
+@pytest.mark.parametrize("fate", ["revoked", "died just now"])
+def test_the_offer_does_not_wait_for_an_approved_runner_to_fall_silent(old, new, operator, fate):
+    Runner.objects.filter(id=old.id).update(last_seen_at=database_now() - timedelta(seconds=5))
+    Runner.objects.filter(id=new.id).update(registered_at=database_now())
+    if fate == "revoked":
+        queue.revoke(old.id, by="user:1", reason="Its disk broke.")
+
+    assert approving(operator, new).send(compared="on", takes_pools="on")
+
+    assert stored(new) == [("approved", ["hall"])]
+
+
+def test_a_revoked_key_that_was_never_approved_has_no_place_to_offer(operator):
+    stranger = factories.RunnerFactory(name="hall-1", tags=["finals"])
+    queue.revoke(stranger.id, by="user:1", reason="Not ours.")
+
+    dialog = approving(operator, factories.RunnerFactory(name="hall-1"))
+
+    assert "reinstalled" not in dialog.form.get_text()
