@@ -59,8 +59,6 @@ class EndLeaseMixin(ActionForm):
 class CancelJobForm(EndLeaseMixin, ReasonForm):
     """Ask why a job is cancelled: its submission is left without a verdict."""
 
-    reason_help_text = "Readers of the $contest's final results find this in the audit log."
-
 
 class ReturnJobForm(EndLeaseMixin, ConfirmSummaryMixin, NoteForm):
     """Confirm that a job goes back to the queue. Ask again if it has another lease by now."""
@@ -193,7 +191,7 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
         ),
     )
     def cancel(self, request: HttpRequest, job: Job, form: CancelJobForm) -> str:
-        instead = queue.cancel(job.id, by=actor(request), reason=form.cleaned_data["reason"])
+        instead = queue.cancel(job.id, by=actor(request), note=form.cleaned_data["reason"])
         return "The job was cancelled. The submission waits again as before." if instead else "The job was cancelled."
 
     @dialog_action(
@@ -207,7 +205,7 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
         is_available=lambda row: row.state == JobState.RUNNING,
     )
     def give_back(self, request: HttpRequest, job: Job, form: ReturnJobForm) -> str:
-        queue.give_back(job.id, by=actor(request), reason=form.cleaned_data["reason"], token=job.token)
+        queue.give_back(job.id, by=actor(request), note=form.cleaned_data["reason"], token=job.token)
         return "The job is back in the queue."
 
     @dialog_action(

@@ -13,7 +13,9 @@ from judging.api.permissions import READ_REPORT
 from judging.api.serializers import AnswerSerializer
 from judging.api.strict import ConfirmMember
 from judging.files.failure_texts import whole_reason
+from judging.ledger.reasons import cancelled_because
 from judging.models import Job, LeaseToken, Maintenance
+from judging.rules.states import JobState
 
 
 class Document(AnswerSerializer):
@@ -151,6 +153,8 @@ class AttemptDocument(Judged):
         """Why it came back or ended, as far as the reader may know."""
         if not self.context.get("evidence", True):
             return job.unjudgeable_because
+        if job.state == JobState.CANCELLED:
+            return cancelled_because(job)
         reader = self.context.get("reader") or getattr(self.context.get("request"), "user", None)
         return whole_reason(job) if job.reason and reader and reader.has_perms(READ_REPORT) else job.reason
 

@@ -78,7 +78,7 @@ class AttemptViewSet(PeopleViewSet):
         if not contests().reaches_submission(request.user, submission) or not attempt.exists():
             raise NotFound
         asked = self.validated(request.data)
-        change = partial(queue.cancel, job, by=actor(request), reason=asked["reason"])
+        change = partial(queue.cancel, job, by=actor(request), note=asked["reason"])
         contests().change_for_program(request.user, attempt.get(), change, confirmed=asked.get("confirm", ""))
         note_commit(request)
         return Response(AttemptDocument(attempt.get()).data)

@@ -129,12 +129,12 @@ class QueuedJobViewSet(Paged, ListModelMixin, PeopleViewSet):
         """End it without a verdict."""
         return self._act(queue.cancel, job)
 
-    def _act(self, verb: Callable[..., object], job: UUID) -> Response:
+    def _act(self, operation: Callable[..., object], job: UUID) -> Response:
         row = self.get_row(job)
         said = self.validated(self.request.data)
 
         def change() -> None:
-            verb(job, by=actor(self.request), reason=said["reason"])
+            operation(job, by=actor(self.request), note=said["reason"])
 
         contests().change_for_program(self.request.user, row, change, confirmed=said.get("confirm", ""))
         note_commit(self.request)

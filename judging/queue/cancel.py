@@ -17,8 +17,8 @@ from judging.transactions import one_transaction
 from runners.keys import new_id
 
 
-def cancel(job: UUID, *, by: str, reason: str) -> UUID | None:
-    """Cancel a waiting or running job.
+def cancel(job: UUID, *, by: str, reason: str = "", note: str = "") -> UUID | None:
+    """Cancel a waiting or running job. Every reader of the ledger sees `reason`, and only operators see `note`.
 
     If the job is a rejudge that had replaced a waiting attempt, the submission must still be
     judged. A new attempt is then opened, and its id is returned.
@@ -31,7 +31,8 @@ def cancel(job: UUID, *, by: str, reason: str) -> UUID | None:
             raise JobStateWrong(f"This job is {row.state} already; one that is over never changes.")
         if row.outcome is not None:
             raise JobStateWrong("The output of this job has arrived; it is being turned into a result.")
-        locked.move(job, RecordType.CANCELLED, actor=by, reason=storable(reason) or "cancelled")
+        noted = {"note": storable(note)} if note else {}
+        locked.move(job, RecordType.CANCELLED, actor=by, reason=storable(reason) or "cancelled", **noted)
         instead = _put_back(locked, job, by=by)
         locked.write()
         announce(Judged(row.submission))

@@ -9,11 +9,12 @@ from judging.text import storable
 from judging.transactions import one_transaction
 
 
-def give_back(job: UUID, *, by: str, reason: str, token: UUID | None = None) -> None:
+def give_back(job: UUID, *, by: str, reason: str = "", note: str = "", token: UUID | None = None) -> None:
     """Requeue a running job. Its lease counts as a try, but this never fails the job.
 
-    With a `token`, only that lease is ended. Raises NotFound, and JobStateWrong if no runner holds
-    the job, or if it has another lease.
+    Every reader of the ledger sees `reason`, and only operators see `note`. With a `token`, only
+    that lease is ended. Raises NotFound, and JobStateWrong if no runner holds the job, or if it
+    has another lease.
     """
     with one_transaction():
         locked = lock_job(job)
@@ -23,5 +24,6 @@ def give_back(job: UUID, *, by: str, reason: str, token: UUID | None = None) -> 
         if token is not None and row.token != token:
             raise JobStateWrong("The job has another lease by now.")
         words = storable(reason) or None
-        locked.end_lease(job, RecordType.REQUEUED, actor=by, cause=Cause.OPERATOR, reason=words)
+        noted = {"note": storable(note)} if note else {}
+        locked.end_lease(job, RecordType.REQUEUED, actor=by, cause=Cause.OPERATOR, reason=words, **noted)
         locked.write()

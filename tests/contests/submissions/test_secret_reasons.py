@@ -14,6 +14,7 @@ from judging import queue
 from judging.ledger.covered import CONFIGURATION
 from judging.models import Job, Lane, LedgerRecord
 from judging.queue.exclude import exclude, include
+from tests import factories
 from tests.support.ledger import damage
 from tests.support.reading import words
 
@@ -78,3 +79,16 @@ def test_no_reason_about_a_submission_is_in_the_ledger_and_operators_still_read_
     damage("UPDATE judging_submission SET excluded_reason = 'Ben copied' WHERE id = %s", sent.id)
     with pytest.raises((CommandError, SystemExit)):
         call_command("audit")
+
+
+def test_the_reason_for_cancelling_a_job_is_not_in_the_ledger_and_operators_still_read_it(cup):
+    cup.at("running")
+    job = Job.objects.get(submission=cup.sent(cup.otters))
+    jury = factories.logged_in(factories.UserFactory(superuser=True))
+
+    assert jury.post(f"/admin/judging/job/{job.id}/cancel/", {"reason": "Ada copied"}).status_code < 400
+
+    assert Job.objects.get(id=job.id).state == "cancelled"
+    assert "Ada " not in str(list(LedgerRecord.objects.values_list("data")))
+    assert "Ada copied" in words(jury.get(f"/admin/judging/job/{job.id}/change/"))
+    call_command("audit")

@@ -10,6 +10,7 @@ from django.utils import timezone
 
 from judging import queue
 from judging.errors import Refusal
+from judging.ledger.reasons import readable_data
 from judging.models import Job, LeaseToken, LedgerRecord
 from tests import factories
 from tests.support.queue import renew, report
@@ -35,7 +36,7 @@ def test_cancelling_ends_the_job_and_the_ledger_says_who_and_why(client, admin):
 
     record = LedgerRecord.objects.get(job=job, type="cancelled")
     assert Job.objects.get(id=job).state == "cancelled"
-    assert (record.actor, record.data["reason"]) == (f"user:{admin.id}", "the jury said so")
+    assert (record.actor, readable_data(record)["reason"]) == (f"user:{admin.id}", "the jury said so")
     assert told(client) == ["The job was cancelled."]
 
 
