@@ -17,7 +17,8 @@ LONGEST_GAP = timedelta(minutes=5)
 AWAY = Kind("away", FixPage.RUNNERS, "a-runner-takes-no-work")
 """The kind of the periods that `absences.py` stores. No alert has it."""
 IS_ABSENCE = Q(kind=AWAY.name)
-_NUMBER = re.compile(r"\d+")
+_NUMBER = re.compile(r"(\d+)(?: (s|min|h)\b)?")
+_SECONDS = {"min": 60, "h": 3600}
 
 
 def note_gap() -> None:
@@ -38,12 +39,13 @@ def note_gap() -> None:
 
 
 def _numbers(headline: str) -> list[int]:
-    return list(map(int, _NUMBER.findall(headline)))
+    """Return a headline's numbers. Durations are in seconds, so that 2 h is more than 119 min."""
+    return [int(number) * _SECONDS.get(unit, 1) for number, unit in _NUMBER.findall(headline)]
 
 
 def without_numbers(words: str) -> str:
     """Blank out numbers and durations, so that two wordings of one fault compare equal."""
-    return re.sub(r"\d+( (s|min|h)\b)?", "0", words)
+    return _NUMBER.sub("0", words)
 
 
 def note_periods(found: Mapping[str, Alert], now: datetime) -> None:
