@@ -34,7 +34,7 @@ class JobViewSet(ProtocolViewSet):
     @extend_schema(operation_id="claimJob", responses={200: serializers.ClaimedJobSerializer, 204: None})
     @action(detail=False, methods=["post"], serializer_class=serializers.ClaimSerializer)
     def claim(self, request: Request) -> Response:
-        """Hand out the oldest job this runner may judge. The server lets the call wait when there is none."""
+        """Hand out the next job that this runner may judge. If there is none, the server lets the call wait."""
         asked = reused(serializers.ClaimSerializer).run_validation(request.data)
         runner = self.caller.runner
         poll = self._poll(asked["wait_seconds"])
@@ -54,7 +54,7 @@ class JobViewSet(ProtocolViewSet):
     @extend_schema(operation_id="renewLease", responses=serializers.LeaseSerializer)
     @action(detail=True, methods=["post"], serializer_class=serializers.RenewalSerializer)
     def lease(self, request: Request, job: str) -> Response:
-        """Move a held job's deadline out; never in."""
+        """Extend a lease. This never shortens it."""
         lease = queue.renew(path_id(job), runner=self.caller.runner.id, **self.validated(request.data))
         return Response(serializers.LeaseSerializer(lease).data)
 
@@ -76,7 +76,7 @@ class JobViewSet(ProtocolViewSet):
     @extend_schema(operation_id="attachFileToJob", responses={204: None, 422: None})
     @action(detail=True, methods=["post"], serializer_class=serializers.JobAttachmentSerializer)
     def files(self, request: Request, job: str) -> Response:
-        """Leave an upload on the delivery that the caller is on, under a role of its own."""
+        """Attach an upload to the caller's lease, under a name such as `log`."""
         queue.attach(path_id(job), runner=self.caller.runner.id, **self.validated(request.data))
         return Response(status=HTTPStatus.NO_CONTENT)
 
@@ -90,7 +90,7 @@ class JobViewSet(ProtocolViewSet):
     @extend_schema(operation_id="reportJob", responses={200: serializers.ReportedSerializer, 422: None})
     @action(detail=True, methods=["post"], serializer_class=serializers.ReportSerializer)
     def report(self, request: Request, job: str) -> Response:
-        """End a delivery with a result or an infrastructure failure; a repeat is answered what the first was."""
+        """End a lease with a result or an infrastructure failure. A repeated call gets the same answer."""
         held, runner = path_id(job), self.caller.runner.id
         try:
             said = reused(serializers.ReportSerializer).run_validation(request.data)

@@ -156,7 +156,7 @@ def take_verdict(locked: LockedThread, row: JobRow, report: Report) -> Reported:
     verdict = verdict_in(report)
     _attach_files(locked, row, report)
     answer = _end_job(locked, row, report, verdict=verdict, reason=None)
-    # This cannot wait for `write`, which may lock the lane. Runners are always locked before lanes.
+    # Update the runner before `write` locks the lane. Every operation locks runners first, so none can deadlock.
     with prepared_cursor() as cursor:
         cursor.execute(_COUNT_JOB, [row.runner])
     return answer

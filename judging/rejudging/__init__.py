@@ -1,7 +1,7 @@
 """Judging many submissions again as one decision. The verbs, in life order:
 
 begin       what was chosen becomes a rejudging; nothing is opened yet
-            then every sweep opens its attempts, some at a time: judging.queue.run_rejudgings
+            then every sweep opens its attempts, some at a time: judging.queue.background.rejudgings
 join        one that is on hold takes further submissions, or judges some once more
 apply       results that are on hold count, all at once
 undo        they are on hold again

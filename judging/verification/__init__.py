@@ -1,7 +1,7 @@
 """A problem version judged against the submissions in its package. The verbs, in life order:
 
 begin       the package's submissions are kept, each with its promise; nothing is sent in yet
-            then every sweep sends some in, as jury jobs, and compares what was judged: judging.queue.run_verifications
+            then every sweep sends some in, as jury jobs, and compares what was judged: judging.queue.background.verifications
 cancel      nothing more is sent in, and what is open is ended
 
 preview     what a verification would send in

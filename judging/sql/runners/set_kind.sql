@@ -2,7 +2,7 @@
 -- then check one runner of each kind.
 --
 -- A runner's name, speed, memory and last contact do not affect its kind. To add a column, name it
--- in both places below. Installing the functions again computes all kinds anew.
+-- in `traits` and after `UPDATE OF`. Installing the functions again computes all kinds anew.
 CREATE OR REPLACE FUNCTION judge_set_kind() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 DECLARE
     is_unsafe boolean := (judge_json_member(NEW.machine, 'isolated') = 'false') IS TRUE;
