@@ -91,6 +91,12 @@ class Pool(models.Model):
         related_name="helped_pools",
         help_text="Its runners are also offered the jobs that have waited here for a minute.",
     )
+    paused_at = models.DateTimeField(
+        null=True,
+        editable=False,
+        help_text="While it is set, no runner gets a job by serving this pool.",
+    )
+    paused_reason = models.CharField(max_length=500, default="", db_default="", editable=False)
 
     class Meta:
         verbose_name = "pool"
@@ -113,6 +119,10 @@ class Pool(models.Model):
     def runners(self) -> "models.QuerySet[Runner]":
         """Return the runners and fleets whose tags put them here, in any state."""
         return Runner.objects.filter(serves(self.name))
+
+
+def paused_pools() -> set[str]:
+    return set(Pool.objects.exclude(paused_at=None).values_list("name", flat=True))
 
 
 IS_FLEET = Q(max_members__isnull=False)

@@ -93,6 +93,10 @@ class Contests:
         """Return the pools that are reserved for one contest each, also for one that is over."""
         return set()
 
+    def names_pool(self, pool: str) -> bool:
+        """Return True if a contest or a part is in this pool, or a reservation needs it."""
+        return False
+
     def change_for_program(self, user: Any, row: Any, change: Callable[[], T], *, confirmed: str) -> T:
         """Make an act on a row as one change of its contests. Raises Unconfirmed."""
         return change()

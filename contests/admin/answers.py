@@ -22,6 +22,7 @@ from contests.changes.effects import sentences_of
 from contests.changes.path import EffectsUnconfirmed, find_effects, make_change
 from contests.models import Activity, Reservation, Round
 from contests.models.options import is_class
+from contests.pools import usage
 from contests.site.confinement import enter
 from contests.site.wording import worded
 from contests.visibility import JURY, limit_of, permissions_as_colleague
@@ -102,6 +103,9 @@ class WithContests(Contests):
 
     def reserved_pools(self) -> set[str]:
         return set(Reservation.objects.values_list("pool", flat=True))
+
+    def names_pool(self, pool: str) -> bool:
+        return usage.is_named_by_contests(pool)
 
     def change_for_program(self, user: Any, row: Any, change: Callable[[], T], *, confirmed: str) -> T:
         try:

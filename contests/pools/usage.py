@@ -46,9 +46,17 @@ def use() -> dict[str, Use]:
 
 def is_in_use(pool: str) -> bool:
     """Return True if a runner, a contest, a part, a fallback or a reservation names this pool."""
-    is_reserved = Reservation.objects.filter(pool=pool).exists()
     is_fallback = Pool.objects.filter(fallback__name=pool).exists()
-    return is_reserved or is_fallback or _is_returned_to(pool) or pool in use()
+    return is_fallback or pool in use() or is_named_by_contests(pool)
+
+
+def is_named_by_contests(pool: str) -> bool:
+    namers = (
+        Activity.objects.filter(judged_in(pool)),
+        Round.objects.filter(pools__contains=[pool]),
+        Reservation.objects.filter(pool=pool),
+    )
+    return any(rows.exists() for rows in namers) or _is_returned_to(pool)
 
 
 def _is_returned_to(pool: str) -> bool:

@@ -65,15 +65,17 @@ def pool_status(
     blocking = [alert for alert in concerning if alert.red and alert.waiting and not alert.pools]
     if blocking and not (lack and lack.workers):
         return _as_told(blocking)
-    if lack:
+    is_paused = bool(pools) and survey.paused_pools.issuperset(pools)
+    if lack and not is_paused:
         named, helped = (lack.pools, [work.lane for work in lack.works]) if names_others else (pools, [])
         headline, detail = shortage(named, helped, lack, survey)
         if blocking:
             return PoolStatus(Level.SHORT, "bad", headline, "Some of its jobs also wait for another reason.", need=lack)
         return PoolStatus(Level.SHORT, _tone_of(lack), headline, hindrance or detail, need=lack)
-    if lanes and (not own.working or is_short(own, need)):
+    if is_paused or (lanes and (not own.working or is_short(own, need))):
         headline, detail = shortage(pools, lanes if names_others else [], None, survey)
-        return PoolStatus(Level.SHORT, "warn" if own.working else "bad", headline, hindrance or detail)
+        level = Level.FINE if is_paused else Level.SHORT
+        return PoolStatus(level, "warn" if own.working or is_paused else "bad", headline, hindrance or detail)
 
     tone = "warn" if hindrance or own.counts["away"] or own.counts["unwell"] else "good"
     is_in_use = lanes or own.counts["busy"]

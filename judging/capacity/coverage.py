@@ -57,10 +57,16 @@ class ExpectedWork:
     start: datetime | None = None
     end: datetime | None = None
     """The times of the problem's part of the contest, without extra time."""
+    is_exam: bool = False
 
     @property
     def is_urgent(self) -> bool:
         return not self.can_wait and not self.is_trial
+
+    @property
+    def is_timed(self) -> bool:
+        """Return True for a real contest or exam, whose teams cannot wait for a paused pool."""
+        return self.is_urgent or (self.is_exam and not self.is_trial)
 
     def is_open(self, at: datetime) -> bool:
         return (self.start is None or self.start <= at) and (self.end is None or at < self.end)

@@ -19,7 +19,7 @@ from judging.models import Lane
 from judging.queue.runners.fallbacks import fallback_names
 from judging.queue.runners.members import MOST_REPLACED
 from judging.transactions import one_read, one_transaction
-from runners.models import IS_FLEET, Runner, pools_of
+from runners.models import IS_FLEET, Runner, paused_pools, pools_of
 
 AWAITED_POOLS = StartupHook[Callable[[], Iterable[str]]]()
 """Each returns the pools in which work is about to arrive. Their fleets keep a member ready."""
@@ -43,7 +43,7 @@ SELECT f.id, f.name, f.tags, s.gets_work,
             ORDER BY t.head_needs, t.head_priority, t.head_place, t.head LIMIT %(most)s) o) h
         WHERE s.gets_work AND l.active AND l.paused_at IS NULL AND NOT judge_is_held(l.hold, w.needs)
             AND judge_matches(l.problem_type, l.external, l.pools, f.problem_types, f.external, f.tags)
-            AND (SELECT u.fits FROM judge_runners_for(l.id, w.needs) u WHERE u.id = f.id) = 'yes')
+            AND (SELECT u.fits FROM judge_runners_for(l.id, w.needs) u WHERE u.id = f.id AND NOT u.paused) = 'yes')
         + (SELECT count(*)::int FROM judge_fallback_jobs(f.id, %(most)s) WHERE s.gets_work),
     (SELECT count(*) FROM judging_job j JOIN runners_runner m ON m.id = j.runner_id WHERE j.state = 'running' AND m.fleet_id = f.id),
     s.members,
@@ -61,7 +61,7 @@ SELECT f.id, f.name, f.tags, s.gets_work,
         LIMIT %(replaced)s) u),
     CASE WHEN s.is_open AND s.members = 0 AND coalesce(f.joined_at, f.approved_at) < judge_now() - %(trusted)s::interval THEN EXISTS (
         SELECT FROM judging_lane l, judge_waiting_needs(l.id) w, judge_obstacles(l.id, w.needs, %(silent)s, %(connected)s) o (causes)
-        WHERE l.active AND l.paused_at IS NULL AND judge_shares_pool(l.pools, f.tags)
+        WHERE l.active AND l.paused_at IS NULL AND judge_shares_pool(judge_open_pools(l.pools), f.tags)
             -- No new member would remove these.
             AND o.causes <> '{}'
             AND NOT o.causes && '{external off,no tests,no limit,no time limit,trial,doubt,missing file}') ELSE false END,
@@ -122,6 +122,7 @@ def loads(*, most: int = MOST_COUNTED) -> list[Load]:
     if not rows:
         return []
     awaited = {pool for find in AWAITED_POOLS for pool in find()} | _fallbacks_on_call()
+    awaited -= paused_pools()
     found = []
     for fleet, name, tags, gets_work, claimable, held, members, paused, unwell, is_asked, is_timed, is_late in rows:
         pools = frozenset(pools_of(tags))
@@ -151,7 +152,7 @@ def _fallbacks_on_call() -> set[str]:
     fallbacks = fallback_names()
     if not fallbacks:
         return set()
-    served = {pool for group in working(runner_groups()) for pool in group.sample.pools}
+    served = {pool for group in working(runner_groups()) for pool in group.open_pools}
     dead = fallbacks.keys() - served
     running = [work for work in expected_work(timedelta()) if work.is_running]
     stopped = [work for work in running if not dead.isdisjoint(work.pools)]

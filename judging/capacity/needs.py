@@ -224,7 +224,7 @@ def demands_of(works: Sequence[ExpectedWork], survey: Survey) -> list[Demand]:
     groups = present(survey.groups)
     demands = []
     for key, alike in grouped.items():
-        members = [group for group in groups if not group.sample.pools.isdisjoint(alike[0].pools)]
+        members = [group for group in groups if not group.open_pools.isdisjoint(alike[0].pools)]
         own_kinds = {group.sample.kind for group in members}
         able = []
         for in_languages in asked[key]:

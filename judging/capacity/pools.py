@@ -24,6 +24,7 @@ class PoolState:
     is_crowded_out: bool = False
     """True if all its working runners are busy, and also serve a pool that has a long queue."""
     is_left_to_fallback: bool = False
+    is_paused: bool = False
     stalls: list[Stall] = field(default_factory=list)
     """The leases of its runners that make no progress."""
 
@@ -79,7 +80,7 @@ class PoolState:
         if self.is_left_to_fallback:
             return FALLBACK_AFTER
         is_served = self.counts["idle"] or self.counts["busy"]
-        return 0 if is_served else None
+        return 0 if is_served and not self.is_paused else None
 
 
 def pool_states(survey: Survey) -> dict[str, PoolState]:
@@ -87,13 +88,14 @@ def pool_states(survey: Survey) -> dict[str, PoolState]:
     for group in present(survey.groups):
         for pool in group.sample.pools:
             found[pool].groups.append(group)
+            found[pool].is_paused = pool not in group.open_pools
     for pool, backlog in survey.backlogs.items():
         found[pool].backlog = backlog
     if any(group.sample.granted is not None for group in survey.groups):
         for stall in stalls(survey):
             for pool in stall.lease.runner.pools & found.keys():
                 found[pool].stalls.append(stall)
-    served = {pool for pool, state in found.items() if state.working}
+    served = {pool for pool, state in found.items() if state.working and not state.is_paused}
     for pool in _left_to_fallback(served, survey):
         found[pool].is_left_to_fallback = True
     crowded = {pool for pool, state in found.items() if (state.wait or 0) >= NOTICEABLE}

@@ -50,7 +50,7 @@ WHERE state = 'failed'
 _GROUPS = """
 SELECT u.id, u.kind, u.name, u.state, u.paused_at, u.tags, u.problem_types, u.external, u.features, u.fault, u.broken_languages,
     u.product, u.version, u.fleet_id, u.max_members, u.member_due_at, u.joined_at, u.registered_at, u.last_seen_at, judge_now() AS now, g.*,
-    u.lacks_sandbox
+    u.lacks_sandbox, judge_open_pools(coalesce(nullif(u.tags, '{{}}'), '{{default}}')) AS open_pools
 FROM (
     SELECT workers, is_heard, has_successor, members_answering, max(granted) AS granted,
         array_agg(id::text) AS ids, array_agg(name) AS names, array_agg(room_mib) AS rooms
@@ -79,6 +79,11 @@ class RunnerGroup:
     @property
     def workers(self) -> int:
         return len(self) * self.sample.workers
+
+    @property
+    def open_pools(self) -> frozenset[str]:
+        """Return those of the runners' pools that are not paused."""
+        return frozenset(self.sample.open_pools)
 
     def with_room(self, least_mib: int) -> "RunnerGroup":
         """Leave out the runners that have declared less memory."""

@@ -101,7 +101,7 @@ def working(groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:
 
 def helpers_in(fallback: str, groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:
     """Return a fallback's runners and fleets that may help, whether they answer or not."""
-    members = [group for group in groups if fallback in group.sample.pools and group.sample.state == RunnerState.APPROVED]
+    members = [group for group in groups if fallback in group.open_pools and group.sample.state == RunnerState.APPROVED]
     return [group for group in members if group.sample.paused_at is None and not group.sample.lacks_sandbox]
 
 

@@ -181,7 +181,7 @@ def _barred(survey: Survey) -> set[str]:
     barred = set(map(str, [*distrusted, *held_back_runners(), *_failing_at_waiting_jobs(), *blamed_runners(recent_leases())]))
     for group in survey.groups:
         runner = group.sample
-        if runner.lacks_sandbox or len(runner.pools) >= settings.LIMITS.tags:
+        if runner.lacks_sandbox or not group.open_pools or len(runner.pools) >= settings.LIMITS.tags:
             barred.update(group.ids)
         if runner.fleet_id and not barred.isdisjoint(group.ids):
             barred.add(str(runner.fleet_id))

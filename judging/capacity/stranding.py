@@ -21,7 +21,7 @@ from judging.transactions import joint_transaction
 
 AWAY = frozenset({Obstacle.NONE_CONNECTED, Obstacle.UNWELL})
 """With these obstacles, a suitable runner exists and may come back by itself."""
-UNMATCHED = frozenset({Obstacle.NO_TYPE, Obstacle.NO_FLAG, Obstacle.NO_POOL, Obstacle.ALL_PAUSED})
+UNMATCHED = frozenset({Obstacle.NO_TYPE, Obstacle.NO_FLAG, Obstacle.NO_POOL, Obstacle.ALL_PAUSED, Obstacle.POOL_PAUSED})
 UNFIT = frozenset({Obstacle.NO_LANGUAGE, Obstacle.TOO_OLD, Obstacle.NO_SANDBOX})
 
 

@@ -13,6 +13,7 @@ from judging.capacity.backlogs import Backlog, backlogs
 from judging.capacity.coverage import PATIENT_LANES, Covers, ExpectedWork, Sample, covers_of, expected_work, samples_of
 from judging.models import Incident, Installation, Job, LeaseToken
 from judging.queue.runners.fallbacks import fallback_names
+from runners.models import paused_pools
 
 T = TypeVar("T")
 
@@ -52,6 +53,10 @@ class Survey:
     @cached_property
     def fallbacks(self) -> dict[str, str]:
         return fallback_names()
+
+    @cached_property
+    def paused_pools(self) -> set[str]:
+        return paused_pools()
 
     def without_idle_trials(self, works: Sequence[ExpectedWork]) -> list[ExpectedWork]:
         """Leave out trial runs, such as the example, while none of their jobs waits."""

@@ -58,6 +58,8 @@ class Obstacle(StrEnum):
     """Runners answer, but they are too old, or their machine or a compiler that the job needs is broken."""
     ALL_PAUSED = "all paused"
     """Approved runners match, but each that answers is paused. An operator resumes one."""
+    POOL_PAUSED = "pool paused"
+    """One of its pools is paused, and no runner serves it through another. An operator resumes the pool."""
     ALL_BUSY = "all busy"
     """Every connected runner that matches holds a job."""
     STARTING = "a fleet starts"
@@ -94,6 +96,7 @@ WAITS_FOR = {
     Obstacle.NONE_CONNECTED: WaitsFor.RUNNER,
     Obstacle.UNWELL: WaitsFor.RUNNER,
     Obstacle.ALL_PAUSED: WaitsFor.RUNNER,
+    Obstacle.POOL_PAUSED: WaitsFor.RUNNER,
 }
 ABOUT_RUNNERS = frozenset(obstacle for obstacle, what in WAITS_FOR.items() if what in {WaitsFor.RUNNER, WaitsFor.LANGUAGE})
 """More runners would remove these.
@@ -208,7 +211,7 @@ class Wait:
     def reasons(self, in_thread: Obstacle | None = None) -> list[Why]:
         """Return every reason for the wait. The one to fix first comes first."""
         found = [*self.lasting, *filter(None, [in_thread])]
-        if self.able.connected and not self.able.idle:
+        if self.able.connected and not self.able.idle and Obstacle.POOL_PAUSED not in found:
             found.append(Obstacle.ALL_BUSY)
         elif self.able.at_zero and not self.able.connected and not self.lasting:
             found.append(Obstacle.STARTING)
@@ -324,7 +327,7 @@ def language_title(name: str) -> str:
     return language.title if language else name
 
 
-LACK_OF_RUNNERS = ABOUT_RUNNERS | {Obstacle.ALL_BUSY}
+LACK_OF_RUNNERS = (ABOUT_RUNNERS | {Obstacle.ALL_BUSY}) - {Obstacle.POOL_PAUSED}
 _WORDS = {
     Obstacle.CLOSED: "The installation is closed for maintenance: no runner gets a job until it is reopened.",
     Obstacle.DRAINING: "The installation is draining: no runner gets another job until it is reopened.",
@@ -341,6 +344,7 @@ _WORDS = {
     Obstacle.NO_TESTS: NO_TESTS_YET,
     Obstacle.NO_LIMIT: "The problem has no time limit. Set one in the contest's list of problems, and judging begins.",
     Obstacle.ALL_PAUSED: "{paused} paused, and no other runner that could judge it is responding.",
+    Obstacle.POOL_PAUSED: "Its pool is paused.",
     Obstacle.ALL_BUSY: "Its {connected} busy.",
     Obstacle.STARTING: "It waits until a fleet has started a runner.",
     Obstacle.IN_LINE: "It is in line: {idle} may take it at any moment.",

@@ -223,6 +223,8 @@ def waits_for(runner: Runner, answer: Nothing) -> Fits:
     if answer is Nothing.HELD_BACK:
         return Fits(types, runner.external, runner.pools, abilities=hash(runner.id))
     abilities = (
+        # A runner finds nothing through a paused pool, where one of another pool would.
+        runner.pools,
         runner.is_ours,
         runner.lacks_sandbox,
         runner.room_mib,

@@ -27,6 +27,7 @@ from judging.capacity.survey import Survey
 from judging.models import Result
 from judging.queue.runners.loans import Move, plan_return, return_loans
 from judging.queue.runners.operations import retag_runners
+from judging.queue.runners.pools import pause_pool
 from judging.text import identifier, listed
 from runners.admin.pool_choice import only_the_first, pool_names, runner_choices
 from runners.admin.stranding import LOOK_AHEAD, RunnersLockMixin, StrandingMixin
@@ -153,13 +154,30 @@ class PoolMembersForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
         return pool_names(sorted(runner.pools ^ {self.pool}))
 
 
+class PausePoolForm(StrandingMixin, NoteForm):
+    """Show the work that no other runner could judge."""
+
+    warns_on_opening = True
+
+    def get_consequences(self) -> list[str]:
+        return self.get_stranded(lambda: pause_pool(self.obj, reason=""))
+
+
+class ResumePoolForm(RunnersLockMixin, NoteForm):
+    """Name the runners that stay paused."""
+
+    def get_summary(self) -> Iterable[str]:
+        if names := [runner.name for runner in paused_in(self.obj.name)]:
+            yield f"Runners that have a pause of their own keep it: {listed(names, most=MOST_PROPOSED)}."
+
+
 def paused_in(pool: str) -> QuerySet[Runner]:
     """A paused fleet stands for its members."""
     runners = Runner.objects.filter(serves(pool), state=RunnerState.APPROVED, fleet__paused_at=None)
     return runners.exclude(paused_at=None).order_by(BY_NAME, "id")
 
 
-class ResumePoolForm(RunnersLockMixin, ConfirmSummaryMixin, NoteForm):
+class ResumeRunnersForm(RunnersLockMixin, ConfirmSummaryMixin, NoteForm):
     """Name a pool's paused runners, and why they were paused."""
 
     @cached_property

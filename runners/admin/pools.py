@@ -34,12 +34,22 @@ from judging.models import Job
 from judging.queue.runners.loans import record_borrowed
 from judging.queue.runners.locks import runners_lock
 from judging.queue.runners.operations import resume_runners
+from judging.queue.runners.pools import pause_pool, resume_pool, users_of
 from judging.rules.states import JobState
 from judging.text import listed, many
 from runners.admin.fallback import FallbackForm, outlook_of
 from runners.admin.performance import add_standing
 from runners.admin.pool_choice import pool_name
-from runners.admin.pool_members import GiveBackForm, PoolMembersForm, ResumePoolForm, paused_in, reservation_of, runners_of
+from runners.admin.pool_members import (
+    GiveBackForm,
+    PausePoolForm,
+    PoolMembersForm,
+    ResumePoolForm,
+    ResumeRunnersForm,
+    paused_in,
+    reservation_of,
+    runners_of,
+)
 from runners.models import BY_NAME, Pool, Runner, RunnerState, lent_to, pools_of, serves
 
 MOST_WAITING = 20
@@ -51,8 +61,10 @@ def _names(runners: Iterable[Runner]) -> str:
 
 
 def _pool_cell(pool: Pool) -> str:
-    fallback = [html.badge(f"fallback: {pool.fallback.name}")] if pool.fallback else []
-    return html.named(pool.name, *fallback, below=pool.description)
+    badges = [html.badge("paused", "warn")] if pool.paused_at else []
+    if pool.fallback:
+        badges.append(html.badge(f"fallback: {pool.fallback.name}"))
+    return html.named(pool.name, *badges, below=pool.description)
 
 
 def _log_pools(request: HttpRequest, runners: Iterable[Runner], form: NoteForm) -> None:
@@ -87,7 +99,7 @@ class PoolAdmin(BaseAdmin):
         ),
     ]
     when_empty = "A pool is made when a runner, a part or a contest first names it."
-    actions_detail = ["retag_runners", "choose_fallback", "resume", "give_back"]
+    actions_detail = ["retag_runners", "choose_fallback", "pause", "resume_pool", "resume", "give_back"]
 
     def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
         survey = Survey()
@@ -120,6 +132,19 @@ class PoolAdmin(BaseAdmin):
         """Take the turn of runners: retagging makes pools, and renaming removes them."""
         return runners_lock()
 
+    def has_delete_permission(self, request: HttpRequest, obj: Any = None) -> bool:
+        """An operator who may merge pools, which deletes one, may also delete an unused pool."""
+        return self.has_change_permission(request, obj)
+
+    def get_deleted_objects(self, objs: Any, request: HttpRequest) -> tuple[list[str], dict[str, int], set[str], list[str]]:
+        """Refuse while a pool is in use. Runners and contests have only its name, so Django cannot tell."""
+        uses = [words for pool in objs for words in users_of(pool)]
+        return [str(pool) for pool in objs], {"pools": len(objs)}, set(), uses
+
+    def delete_view(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
+        with runners_lock():
+            return super().delete_view(request, *args, **kwargs)
+
     def change_view(self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: Any = None) -> HttpResponse:
         """Show the pool's runners and work. Its form opens with `?edit`."""
         response = super().change_view(request, object_id, form_url, extra_context)
@@ -145,6 +170,7 @@ class PoolAdmin(BaseAdmin):
             "runners": runners,
             "reserved": reservation_of(pool.name),
             "reserved_runners": len(runners) - lent_to(pool.name).count(),
+            "is_unused": not runners and not users_of(pool),
             "lent": _names(lent_to(pool.name)),
             "outlook": outlook_of(pool.name, pool.fallback.name) if pool.fallback else None,
             "helped": list(pool.helped_pools.all()),
@@ -186,15 +212,42 @@ class PoolAdmin(BaseAdmin):
         return form.save()
 
     @dialog_action(
+        description="Pause the pool",
+        permissions=["runners.pause_runner"],
+        help_text="Its runners get no new jobs of this pool until you resume it. They finish what they hold, "
+        "and still serve their other pools. If the pool has a fallback, that helps meanwhile.",
+        form_submit_text="Pause this pool",
+        form_class=PausePoolForm,
+        icon="pause",
+        is_available=lambda pool: pool.paused_at is None,
+    )
+    def pause(self, request: HttpRequest, pool: Pool, form: PausePoolForm) -> str:
+        pause_pool(pool, reason=form.cleaned_data["reason"])
+        return f"The pool {pool} is paused."
+
+    @dialog_action(
+        description="Resume the pool",
+        permissions=["runners.pause_runner"],
+        help_text="Its runners get the jobs of this pool again.",
+        form_submit_text="Resume this pool",
+        form_class=ResumePoolForm,
+        icon="play_arrow",
+        is_available=lambda pool: pool.paused_at is not None,
+    )
+    def resume_pool(self, request: HttpRequest, pool: Pool, form: ResumePoolForm) -> str:
+        resume_pool(pool)
+        return f"The pool {pool} is resumed."
+
+    @dialog_action(
         description="Resume runners",
         permissions=["runners.pause_runner"],
         help_text="The paused runners of this pool are given jobs again.",
         form_submit_text="Resume these runners",
-        form_class=ResumePoolForm,
+        form_class=ResumeRunnersForm,
         icon="play_arrow",
         is_available=lambda pool: paused_in(pool.name).exists(),
     )
-    def resume(self, request: HttpRequest, pool: Pool, form: ResumePoolForm) -> str:
+    def resume(self, request: HttpRequest, pool: Pool, form: ResumeRunnersForm) -> str:
         if refusal := form.get_refusal():
             raise Refusal(refusal)
         resume_runners([runner.id for runner in form.paused])

@@ -68,6 +68,7 @@ def parser() -> argparse.ArgumentParser:
         help=f"after SIGTERM, finish the present jobs for this long; default {MEMBER_DRAIN_S} in a fleet, else 0",
     )
     run.add_argument("--exit-when-idle", type=int, metavar="SECONDS", help="end with 0 after so long without a job")
+    run.add_argument("--max-jobs", type=int, metavar="N", help="end with 0 after so many jobs")
     run.add_argument("--workers", type=int, default=1, metavar="N", help="jobs at a time, at most one less than there are cores")
     run.add_argument(
         "--parallel-tests", type=int, default=1, metavar="N", help="tests of one submission at a time, while the other workers have no job"
@@ -120,6 +121,8 @@ def _run(asked: argparse.Namespace) -> int:
         raise Unavailable(f"--server {asked.server!r} is no URL", "write it like https://judge.example.org")
     if asked.exit_when_idle is not None and asked.exit_when_idle < 1:
         raise Unavailable(f"--exit-when-idle {asked.exit_when_idle} leaves no time to claim a job", "give 1 or more seconds")
+    if asked.max_jobs is not None and asked.max_jobs < 1:
+        raise Unavailable(f"--max-jobs {asked.max_jobs} allows no job", "give 1 or more")
     if asked.fleet_token is not None:
         read_fleet_token(asked.fleet_token)  # A missing file is refused now, not after the sandbox's checks.
     _check_channel_options(asked)
@@ -135,6 +138,7 @@ def _run(asked: argparse.Namespace) -> int:
         fleet_token=asked.fleet_token,
         drain_s=_drain_seconds(asked),
         exit_when_idle_s=asked.exit_when_idle,
+        max_jobs=asked.max_jobs,
         unsafe=asked.unsafe,
         uid=asked.uid,
         cgroup=asked.cgroup,

@@ -1,10 +1,12 @@
-"""List pools, and choose the runners that serve one and its fallback."""
+"""List pools, and pause or delete one, and choose its runners and its fallback."""
 
 from functools import partial
+from http import HTTPStatus
 from typing import Any
 from uuid import UUID
 
 from django.conf import settings
+from django.contrib.admin.models import DELETION
 from django_filters import rest_framework as filters
 from drf_spectacular.utils import extend_schema
 from rest_framework import serializers
@@ -18,20 +20,26 @@ from judging.api.base import PeopleViewSet, note_commit
 from judging.api.documents import Document
 from judging.api.fields import Instant
 from judging.api.permissions import IsOperatorOfSite
-from judging.api.strict import ConfirmMember, Paged, StrictSerializer
+from judging.api.strict import ActSerializer, ConfirmMember, Paged, StrictSerializer
+from judging.capacity.coverage import expected_work
 from judging.capacity.machines import unequal_to_fallback
 from judging.capacity.needs import present_needs
 from judging.capacity.pools import pool_states
 from judging.capacity.stranding import stranded_by
 from judging.capacity.survey import Survey
-from judging.errors import MalformedRequest, NotAllowed, NotFound
+from judging.errors import MalformedRequest, NotAllowed, NotFound, Refusal
 from judging.queue.runners.fallbacks import name_fallback
 from judging.queue.runners.locks import runners_lock
 from judging.queue.runners.operations import retag_runners
+from judging.queue.runners.pools import pause_pool, resume_pool, users_of
 from runners.admin.fallback import fallback_named
 from runners.admin.pool_members import MOST_RUNNERS
 from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState, pools_of
 from runners.registration import clean_tags
+
+
+class PoolInUse(Refusal, code="pool.inUse"):
+    """Only an unused pool can be deleted."""
 
 
 class PoolDocument(Document):
@@ -41,6 +49,7 @@ class PoolDocument(Document):
     name = serializers.CharField()
     description = serializers.CharField()
     fallback = serializers.CharField(source="fallback_name", allow_null=True, help_text="The pool that helps after a minute.")
+    pausedAt = Instant(source="paused_at")
     runners = serializers.IntegerField(source="state.approved")
     working = serializers.IntegerField(source="state.working", help_text="The runners that take jobs now.")
     workersNeeded = serializers.IntegerField(
@@ -118,7 +127,51 @@ class PoolViewSet(Paged, ListModelMixin, PeopleViewSet):
             require_confirmed(warnings, validated_data.get("confirm"))
             self.note(row, fallback_named(row.name, fallback))
             row = self._row(pool)
-        note_commit(request)
+        return self._done(row)
+
+    @extend_schema(responses=PoolDocument)
+    @action(detail=True, methods=["post"], serializer_class=ActSerializer, required_permission="runners.pause_runner")
+    def pause(self, request: Request, pool: UUID) -> Response:
+        """Give its runners no new jobs of this pool. It asks first only if a contest or an exam is near."""
+        validated_data = self.validated(request.data)
+        with runners_lock():
+            row = self._row(pool)
+            change = partial(pause_pool, row, reason=validated_data["reason"])
+            # A nightly script must be able to pause a pool that only has homework.
+            helped = {row.name, *row.helped_pools.values_list("name", flat=True)}
+            if any(work.is_timed and helped.intersection(work.pools) for work in expected_work()):
+                require_confirmed(stranded_by(change), validated_data.get("confirm"))
+            change()
+            self.note(row, f"Paused. {validated_data['reason']}")
+            row = self._row(pool)
+        return self._done(row)
+
+    @extend_schema(request=None, responses=PoolDocument)
+    @action(detail=True, methods=["post"], required_permission="runners.pause_runner")
+    def resume(self, request: Request, pool: UUID) -> Response:
+        """End the pool's pause. A runner that has a pause of its own keeps it."""
+        with runners_lock():
+            resume_pool(self._row(pool))
+            row = self._row(pool)
+            self.note(row, "Resumed.")
+        return self._done(row)
+
+    @extend_schema(responses={204: None})
+    def destroy(self, request: Request, pool: UUID) -> Response:
+        """Delete a pool that nothing uses."""
+        if not request.user.has_perm("runners.change_pool"):
+            raise NotAllowed
+        with runners_lock():
+            row = self._row(pool)
+            if uses := users_of(row):
+                raise PoolInUse(" ".join(uses))
+            self.note(row, "Deleted.", DELETION)
+            row.delete()
+        return Response(status=HTTPStatus.NO_CONTENT)
+
+    def _done(self, row: Pool) -> Response:
+        """Answer with a pool whose change was committed."""
+        note_commit(self.request)
         _with_usage([row])
         return Response(PoolDocument(row).data)
 
@@ -139,9 +192,7 @@ class PoolViewSet(Paged, ListModelMixin, PeopleViewSet):
             require_confirmed(stranded_by(change), validated_data.get("confirm"))
             change()
             self.note(row, f"Runners retagged: {len(validated_data['add'])} joined, {len(validated_data['remove'])} left.")
-        note_commit(request)
-        _with_usage([row])
-        return Response(PoolDocument(row).data)
+        return self._done(row)
 
 
 def _new_pools(pool: str, validated_data: dict[str, Any]) -> dict[UUID, list[str]]:

@@ -44,6 +44,7 @@ _CAUSES: dict[Obstacle | None, Cause] = {
     Obstacle.TOO_OLD: "no feature",
     Obstacle.NO_LANGUAGE: "no language",
     Obstacle.ALL_PAUSED: "runners away",
+    Obstacle.POOL_PAUSED: "runners away",
     Obstacle.NONE_CONNECTED: "runners away",
 }
 

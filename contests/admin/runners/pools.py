@@ -45,7 +45,13 @@ class RenamePoolForm(RunnersLockMixin, ConfirmWarningsMixin, NoteForm):
     def get_consequences(self) -> list[str]:
         if "name" not in self.cleaned_data:
             return []
-        return list(fallbacks_changed_by_merge(self.obj, into=self.cleaned_data["name"]))
+        name = self.cleaned_data["name"]
+        warnings = list(fallbacks_changed_by_merge(self.obj, into=name))
+        target = Pool.objects.filter(name=name).first()
+        if target and bool(target.paused_at) != bool(self.obj.paused_at):
+            state = "paused" if target.paused_at else "not paused"
+            warnings.append(f"{name} is {state}, and that will apply to the merged pool.")
+        return warnings
 
 
 def judged_in_pool(page: Context) -> dict[str, Any]:

@@ -177,6 +177,7 @@ CURES = {
     Obstacle.NO_SANDBOX: ("Open runners", RUNNERS, "runners.view_runner"),
     Obstacle.NONE_CONNECTED: ("Open runners", RUNNERS, "runners.view_runner"),
     Obstacle.UNWELL: ("Open runners", RUNNERS, "runners.view_runner"),
+    Obstacle.POOL_PAUSED: ("Open pools", "admin:runners_pool_changelist", "runners.view_pool"),
     Obstacle.ALL_PAUSED: ("Open runners", RUNNERS, "runners.view_runner"),
 }
 """Where each lasting cause can be removed. A paused problem has a page of its own."""

@@ -88,7 +88,7 @@ TOO_FEW = Kind(
 
 def own_runners(pools: Collection[str], survey: Survey) -> PoolState:
     """Return the state of the runners that serve any of these pools."""
-    return PoolState([group for group in present(survey.groups) if not group.sample.pools.isdisjoint(pools)])
+    return PoolState([group for group in present(survey.groups) if not group.open_pools.isdisjoint(pools)])
 
 
 def wait_in(pools: Collection[str], survey: Survey) -> int | None:
@@ -124,7 +124,9 @@ def shortage(pools: Collection[str], lanes: Collection[UUID | str], need: Need |
         statuses = " or ".join(status for status in ABSENT if own.counts[status])
         total = many(sum(own.counts.values()), "runner")
         headline = f"{own.absent} of {total} in {names} {'is' if own.absent == 1 else 'are'} {statuses}"
-    if need and need.lacking:
+    if survey.paused_pools.issuperset(pools):
+        headline = f"The pool {names} is paused" if len(pools) == 1 else f"The pools {names} are paused"
+    elif need and need.lacking:
         headline += f": {'it' if len(pools) == 1 else 'their work'} {need.words}"
 
     wait, helps = wait_in(pools, survey), helps_with(lanes, survey)

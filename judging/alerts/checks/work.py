@@ -42,6 +42,7 @@ REMEDIES = {
     Obstacle.NONE_CONNECTED: "Start a runner, or check its computer and network.",
     Obstacle.UNWELL: "Do what the runner's own alert says, or start another runner. Judging then goes on by itself.",
     Obstacle.ALL_PAUSED: "Resume a runner.",
+    Obstacle.POOL_PAUSED: "Resume the pool.",
     Obstacle.NO_POOL: "Use Retag to add a runner to that pool, or to move the contest to another pool.",
     Obstacle.NO_TYPE: "Start a runner, and approve it.",
     Obstacle.NO_FLAG: "Start a runner for this work, and approve it.",
@@ -184,7 +185,18 @@ def of_work(survey: Survey) -> list[Alert]:
     alerts = [_with_fallback(alert, survey) for alert in alerts if alert.kind is not TOO_FEW]
     for short in list(too_few_alerts(helped, alerts, survey)):
         alerts = _with_shortage(alerts, short)
+    alerts = [_of_paused_pool(alert, survey) for alert in alerts]
     return [*_with_offers(alerts, gaps, survey), *holding_alerts(survey.heaps, survey.now)]
+
+
+def _of_paused_pool(alert: Alert, survey: Survey) -> Alert:
+    """Make an alert about a paused pool a note, unless a contest or an exam runs there."""
+    if alert.obstacle is not Obstacle.POOL_PAUSED or alert.level is Level.BEHIND:
+        return alert
+    works = [work for work in survey.expected if work.lane in alert.concerns]
+    if any(work.is_running and work.is_timed for work in works):
+        return alert
+    return replace(alert, red=False, stops_contest=False)
 
 
 def _is_part_of_outage(heap: Heap, dead: set[str], survey: Survey) -> bool:
@@ -243,13 +255,15 @@ def _with_shortage(alerts: Sequence[Alert], short: Alert) -> list[Alert]:
         concerns = alert.concerns | short.concerns if alert.kind is BEHIND else alert.concerns
         left -= concerns
         cause, remedy = f"{short.headline} {alert.cause}".strip(), f"{short.remedy} {alert.remedy}"
-        merged.append(replace(alert, red=True, cause=cause, remedy=remedy, concerns=concerns, obstacle=short.obstacle))
+        is_red = alert.red or short.obstacle is not Obstacle.POOL_PAUSED
+        merged.append(replace(alert, red=is_red, cause=cause, remedy=remedy, concerns=concerns, obstacle=short.obstacle))
     return [*merged, replace(short, concerns=left)] if left else merged
 
 
 def _with_offers(alerts: Sequence[Alert], gaps: Sequence[Gap], survey: Survey) -> Iterator[Alert]:
     """Offer other runners in the worst alerts about a lack of runners, once for each pool."""
     lacking = [alert for alert in alerts if alert.red and alert.obstacle in ABOUT_RUNNERS]
+    lacking += [alert for alert in alerts if not alert.red and alert.obstacle is Obstacle.POOL_PAUSED]
     alike: dict[object, list[Alert]] = defaultdict(list)
     for alert in sorted(lacking, key=lambda alert: (not alert.stops_contest, -alert.waiting)):
         # A pool that is behind has its own offer, for the jobs that wait.
@@ -272,8 +286,11 @@ def _with_offer(alert: Alert, gaps: Sequence[Gap], survey: Survey) -> Alert:
     pools = {work.lane: sorted(work.pools) for work in survey.expected if work.lane in alert.concerns}
     pools |= {heap.lane: sorted(heap.wait.need.pools) for heap in survey.heaps if heap.lane in alert.concerns}
     pool = min(pools.values())[0]
+    all_pools = {name for names in pools.values() for name in names}
     if alert.obstacle is Obstacle.ALL_PAUSED:
-        return _with_resuming(alert, {name for names in pools.values() for name in names}, survey)
+        return _with_resuming(alert, all_pools, survey)
+    if alert.obstacle is Obstacle.POOL_PAUSED:
+        return _with_resuming_pool(alert, all_pools)
     need = survey.once(present_needs).of_pool(pool)
     if need and need.lacking and (alert.pools or not need.workers):
         return alert.with_offer(need.offer, f"Or borrow {need.offer.with_donor('runner')}.") if need.offer else alert
@@ -306,6 +323,19 @@ def _with_resuming(alert: Alert, pools: set[str], survey: Survey) -> Alert:
         remedy=f"The pause's note: {as_sentence(note)}" if note else "",
         button=f"Resume the runners of {page.name}",
         dialog=reverse_lazy("admin:runners_pool_resume", args=[page.pk]),
+        permission=RESUME,
+    )
+
+
+def _with_resuming_pool(alert: Alert, pools: set[str]) -> Alert:
+    pool = Pool.objects.filter(name__in=pools).exclude(paused_at=None).first()
+    if pool is None:
+        return alert
+    return replace(
+        alert,
+        remedy=f"The pause's note: {as_sentence(pool.paused_reason)}" if pool.paused_reason else "",
+        button=f"Resume the pool {pool}",
+        dialog=reverse_lazy("admin:runners_pool_resume_pool", args=[pool.pk]),
         permission=RESUME,
     )
 

@@ -34,7 +34,8 @@ BEGIN
                     -- A fleet can do nothing for a job while none of its present members has a try left.
                     AND (j.fence < 2 OR NOT judge_out_of_tries(t.head) @> (SELECT coalesce(array_agg(m.id), ARRAY[p_runner])
                         FROM runners_runner m WHERE m.fleet_id = p_runner AND m.state = 'approved'))
-                    AND EXISTS (SELECT FROM judge_helpers_for(lane.id, heap.needs) h WHERE h.id = p_runner AND h.fits = 'yes')
+                    AND EXISTS (SELECT FROM judge_helpers_for(lane.id, heap.needs) h
+                        WHERE h.id = p_runner AND NOT h.paused AND h.fits = 'yes')
                 ORDER BY t.head_needs, t.head_priority, t.head_place, t.head LIMIT p_most;
         END LOOP;
     END LOOP;

@@ -8,7 +8,7 @@
 -- This is a single SELECT, so that PostgreSQL inlines it.
 CREATE OR REPLACE FUNCTION judge_helpers_for(p_lane uuid, p_needs text)
 RETURNS TABLE (id uuid, pool text, approved boolean, paused boolean, fits text, can_start boolean) LANGUAGE sql STABLE AS $$
-SELECT m.id, f.name::text, m.approved, m.paused,
+SELECT m.id, f.name::text, m.approved, m.paused OR f.paused_at IS NOT NULL,
     CASE WHEN m.fits = 'yes' AND u.lacks_sandbox THEN 'no sandbox' ELSE m.fits END,
     m.can_start
 FROM judging_lane l

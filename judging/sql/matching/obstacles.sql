@@ -14,12 +14,13 @@ DECLARE
     fleet record;
     causes text[];
     asking text[];
+    open_pools varchar[];
     room integer := judge_least_room(p_lane, p_needs);
 BEGIN
     IF substr(p_needs, 37) = '*MISSING' THEN
         RETURN '{missing file}';
     END IF;
-    SELECT l.problem_type, l.external, judge_is_held(l.hold, p_needs) AS is_held,
+    SELECT l.problem_type, l.external, l.pools, judge_is_held(l.hold, p_needs) AS is_held,
             array_remove(ARRAY[
                 nullif(i.level::text, 'open'),
                 CASE WHEN l.paused_at IS NOT NULL THEN 'paused' END,
@@ -41,11 +42,16 @@ BEGIN
         RETURN CASE WHEN causes = '{}' AND lane.is_held THEN '{trial}' ELSE causes END;
     END IF;
 
+    open_pools := judge_open_pools(lane.pools);
     SELECT array_agg(m.fits) AS of_all, array_agg(m.fits) FILTER (WHERE m.answers AND NOT m.paused) AS of_working,
             bool_and(m.paused) FILTER (WHERE m.fits IN ('yes', 'unwell'))
                 OR bool_or(m.paused AND m.answers) FILTER (WHERE m.fits = 'yes') AS needs_resuming INTO fleet
         FROM (SELECT u.fits, u.paused, u.kind <> ALL (p_away) AND judge_kind_answers(u.kind, room, p_silent, p_connected) AS answers
-            FROM judge_kinds_for(p_lane, p_needs) u OFFSET 0) m;
+            FROM judge_kinds_for(p_lane, p_needs) u
+            WHERE judge_shares_pool(open_pools, (SELECT r.tags FROM runners_runner r WHERE r.id = u.id)) OFFSET 0) m;
+    IF fleet.of_all IS NULL AND open_pools <> lane.pools THEN
+        RETURN causes || 'pool paused'::text;
+    END IF;
     IF fleet.of_all IS NULL THEN
         RETURN causes || (
             SELECT CASE WHEN count(*) = 0 THEN 'no runner of this type'

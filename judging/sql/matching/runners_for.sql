@@ -4,6 +4,8 @@
 -- This asks of all runners what may_take.sql asks of one. Runners with too little memory are left
 -- out. With p_any_pool, runners of other pools are listed too.
 --
+-- A runner also counts as `paused` if it matches only through paused pools.
+--
 -- `fits` is an answer of fits.sql, or 'no sandbox', or 'unwell' for a runner that needs only an
 -- upgrade or a repair. `can_start` is true for a fleet that is expected to start a member when
 -- there is work. `Runner.can_start` is the same rule.
@@ -12,7 +14,11 @@
 CREATE OR REPLACE FUNCTION judge_runners_for(p_lane uuid, p_needs text, p_any_pool boolean DEFAULT false)
 RETURNS TABLE (id uuid, approved boolean, paused boolean, product text, seen_at timestamptz, fits text, can_start boolean)
 LANGUAGE sql STABLE AS $$
-SELECT u.id, u.state = 'approved', u.paused_at IS NOT NULL, u.product::text, u.last_seen_at,
+SELECT u.id, u.state = 'approved',
+    u.paused_at IS NOT NULL OR NOT (p_any_pool OR judge_shares_pool(
+        -- As a subquery, this is read once for all runners.
+        (SELECT judge_open_pools(o.pools) FROM judging_lane o WHERE o.id = p_lane), u.tags)),
+    u.product::text, u.last_seen_at,
     CASE WHEN u.lacks_sandbox AND judge_needs_sandbox(p_needs, l.is_trial) THEN 'no sandbox'
         WHEN (judge_is_unwell(u.fault, u.product, u.version, u.max_members) OR judge_withdrawn(p_needs, u.withdrawn))
             AND judge_fits(p_needs, l.config, u.product, u.features, u.languages, u.missing_languages) = 'yes'

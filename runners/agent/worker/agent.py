@@ -46,6 +46,7 @@ from runners.agent.sandbox.reopening import ReopeningBox
 from runners.agent.updating.install import install
 from runners.agent.updating.start import give_up, start_again, start_newest
 from runners.agent.worker.init import stopping_signals
+from runners.agent.worker.job_limit import JobLimit
 from runners.agent.worker.log import Bars, leave_closed_terminal
 from runners.agent.worker.loop import Habits, Phase, Worker
 from runners.agent.worker.opinions import Opinions
@@ -61,6 +62,8 @@ CLAIM_LANDS_S, JOB_STOPS_S = 2.0, 10.0
 POLL_S = 0.1
 IDLE_AFTER_S = 1.0
 """A worker that has just reported may have its next job on the way."""
+FIRST_CLAIM_S = 60
+"""A runner that exits when it is idle gets at least this long to log in and ask for a job."""
 BANNER = """
   !!!  --unsafe: submissions run WITHOUT isolation, as this user, on this machine's files and network.
   !!!  For a demonstration with trusted programs only. Every result says `isolated: false`.
@@ -84,6 +87,7 @@ class Settings:
     drain_s: int = 0
     """After SIGTERM, the jobs that the agent holds have this long to be judged and reported."""
     exit_when_idle_s: int | None = None
+    max_jobs: int | None = None
     unsafe: bool = False
     uid: int = UNPRIVILEGED_UID
     cgroup: str | None = None
@@ -149,6 +153,7 @@ class Agent:
         self._prefetch = Prefetch(self._api, tools, self._enrolment, self._drain, self._declaration.troubles)
         self._precompile = Precompile(tools.compiler, tools.places, self._drain)
         self._opinions = Opinions(self._api, tools, is_idle=self._is_idle, stop=self._drain)
+        self._limit = JobLimit(settings.max_jobs)
         outbox = Outbox(spool, self._api)
         self._workers = [
             Worker(
@@ -161,6 +166,7 @@ class Agent:
                 habits=settings.habits,
                 stop=self._stop,
                 drain=self._drain,
+                limit=self._limit,
             )
             for _ in range(settings.workers)
         ]
@@ -185,6 +191,7 @@ class Agent:
             while not self._drain.is_set():
                 self._wait_for_signal()
                 self._drain_if_idle()
+                self._drain_at_limit()
             began = time.monotonic()
             self._let_finish(threads, since=began)
             self._stop.set()
@@ -229,13 +236,25 @@ class Agent:
         return time.monotonic() - max(worker.worked_at for worker in self._workers)
 
     def _is_idle(self) -> bool:
+        # A second opinion runs a team's program too, so the machine would not be fresh for its job.
+        if self._limit.is_set:
+            return False
         is_ready = bool(self._enrolment.times) and not self._checkup.fault
         return is_ready and (self._idle_s() or 0) >= IDLE_AFTER_S
 
     def _drain_if_idle(self) -> None:
         most_s, idle_s = self._settings.exit_when_idle_s, self._idle_s()
-        if most_s is not None and idle_s is not None and idle_s >= most_s:
+        if most_s is None or idle_s is None:
+            return
+        if not any(worker.has_asked for worker in self._workers):
+            most_s = max(most_s, FIRST_CLAIM_S)
+        if idle_s >= most_s:
             log.info("no job for %d seconds: ending", most_s)
+            self._drain.set()
+
+    def _drain_at_limit(self) -> None:
+        if self._limit.is_reached:
+            log.info("--max-jobs %d is reached: ending", self._settings.max_jobs)
             self._drain.set()
 
     def _guard(self, worker: Worker, progress: Progress) -> None:

@@ -27,6 +27,7 @@ from runners.agent.problem_types import IMAGE_TYPE
 from runners.agent.rules.judgement import Progress
 from runners.agent.watchdog import Watchdog, resting, working
 from runners.agent.worker.give_way import Pauses
+from runners.agent.worker.job_limit import JobLimit
 from runners.agent.worker.lease import Keeper
 from runners.agent.worker.send_report import Courier, Delivered, Outbox
 from runners.agent.worker.tests_done import Teller
@@ -71,6 +72,7 @@ class Worker:
         habits: Habits,
         stop: threading.Event,
         drain: threading.Event | None = None,
+        limit: JobLimit | None = None,
     ) -> None:
         self._api = api
         self._kinds = kinds
@@ -81,13 +83,14 @@ class Worker:
         self._habits = habits
         self._stop = stop
         self._drain = drain or stop
+        self._limit = limit or JobLimit()
         self._backoff = Backoff()
         self._troubles = declaration.troubles
         self._watchdog = Watchdog(on_hang=self._give_up, on_recovery=self._go_on, has_time=self._has_time)
         self._held: list[tuple[Claim, Keeper]] = []
         """The present job, after the one that gave way to it."""
 
-        self.has_claimed = False
+        self.has_asked = self.has_claimed = False
         self.phase = Phase.CLAIMING
         self.worked_at = time.monotonic()
 
@@ -121,15 +124,18 @@ class Worker:
         if not self._tell_condition():
             self._drain.wait(self._backoff.delay_s())
             return
-        if self._checkup.fault:
+        if self._checkup.fault or not self._limit.book():
             self._drain.wait(UNWELL_LOOK_S)
             return
-        claim = self._claim()
-        if claim is None:
-            return
-        self._backoff.reset()
-        with working():
-            self._take(claim, progress)
+        claim = None
+        try:
+            claim = self._claim()
+            if claim is not None:
+                self._backoff.reset()
+                with working():
+                    self._take(claim, progress)
+        finally:
+            self._limit.settle(had_job=claim is not None)
 
     def _has_time(self) -> bool:
         """Return False if the job is nearly overdue, or if what it waits for may be a worker that hangs."""
@@ -175,6 +181,8 @@ class Worker:
     def _claim(self) -> Claim | None:
         """A job; or None, having waited as long as is fit before the next asking."""
         began = time.monotonic()
+        if not self.has_asked:
+            self.worked_at, self.has_asked = began, True
         # A proxy may cut only the claims that wait. Such a runner gets its jobs, so it must not stay unwell.
         may_wait = not self._troubles.has_last_claim_failed
         try:
@@ -297,8 +305,8 @@ class Worker:
 
     def _pauses(self, claim: Claim, cancelled: Callable[[], bool], progress: Progress) -> Callable[[], None]:
         """Return what the job calls between two of its programs."""
-        # The urgent job would come over REST, which has no token for an image.
-        if not claim.gives_way or IMAGE_TYPE in self._kinds.by_type:
+        # The urgent job would exceed a limit of jobs. It would also come over REST, which has no token for an image.
+        if not claim.gives_way or self._limit.is_set or IMAGE_TYPE in self._kinds.by_type:
             return lambda: None
 
         def ask(paused_s: float) -> Claim | None:

@@ -51,7 +51,7 @@ class Bench:
 class Running:
     """One worker on a thread."""
 
-    def __init__(self, server, state, judge, wait_s):
+    def __init__(self, server, state, judge, wait_s, limit=None):
         self.stop = threading.Event()
         self.error = None
         identity = load_identity(state / "key")
@@ -70,6 +70,7 @@ class Running:
             declaration=Declaration(api, {}, lambda: {"fault": self.checkup.fault}),
             habits=Habits(lease_s=600, wait_s=wait_s),
             stop=self.stop,
+            limit=limit,
         )
         self.thread = threading.Thread(target=self._work, daemon=True)
         self.thread.start()
@@ -96,8 +97,8 @@ def start(server, tmp_path):
     """`start(judge)`: a worker whose judging is the test's function."""
     started = []
 
-    def begin(judge=lambda *_: None, wait_s=1, state=tmp_path):
-        started.append(Running(server, state, judge, wait_s))
+    def begin(judge=lambda *_: None, wait_s=1, state=tmp_path, limit=None):
+        started.append(Running(server, state, judge, wait_s, limit))
         return started[-1]
 
     yield begin

@@ -24,9 +24,11 @@ from runners.agent.programs.cache import Cache
 from runners.agent.rules import judgement
 from runners.agent.rules.verdicts import Verdict
 from runners.agent.worker import lease, send_report, tests_done
+from runners.agent.worker.job_limit import JobLimit
 from tests.runners.agent.one_worker import Bench, server, start
 from tests.runners.agent.server import ENDLESS_HEADS, Problem
 from tests.support.levels import first_in_gate
+from tests.support.patience import until
 
 __all__ = ["server", "start"]
 
@@ -720,3 +722,18 @@ def test_only_the_servers_own_refusal_of_the_channel_counts_while_a_result_waits
 
     with pytest.raises(raised):
         api._complete("job", {"verdict": "Accepted"})
+
+
+def test_workers_take_no_more_jobs_together_than_their_limit(server, start, tmp_path_factory):
+    limit = JobLimit(2)
+    for _ in range(4):
+        server.submit()
+
+    workers = [start(state=tmp_path_factory.mktemp("worker"), limit=limit) for _ in range(3)]
+    server.until(lambda: len(server.results) == 2)
+    until(lambda: limit.is_reached)
+    for worker in workers:
+        worker.end()
+
+    assert len(server.results) == 2
+    assert not limit.book()

@@ -220,3 +220,15 @@ def test_the_fault_of_a_copy_that_has_ended_no_longer_stops_its_original(lesson,
 
     assert verdicts(send(lesson.problem)) == ["Accepted"]
     assert original.row.fault == ""
+
+
+def test_a_runner_for_one_job_ends_after_it_and_leaves_the_next(lesson, machine):
+    problem, fresh = lesson.add(SUM), machine("fresh")
+    first = send(problem)
+    send(problem)
+
+    fresh.start("--max-jobs", "1")
+
+    assert fresh.process.wait(150) == 0
+    assert verdicts(first) == ["Accepted"]
+    assert LeaseToken.objects.count() == 1

@@ -16,6 +16,9 @@ LEFT_OUT = {
     """,
     "It is the dialog of a runner's own page": "judging_job_rejudge_work",
     "It pauses as a runner's own dialog does, and then returns one lease as a revocation does": "judging_job_pause_and_return",
+    "It reads and writes one pool under the lock of runners, as naming a fallback does": """
+        runners_pool_pause runners_pool_resume_pool runners_pool_delete
+    """,
     "It withdraws what was sent, and tests/contests/submissions/test_erasing.py lets it meet senders": """
         contests_activity_reset contests_participant_erase
     """,
