@@ -8,13 +8,14 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from datetime import datetime, timedelta
-from functools import cache, partial
+from functools import cache, lru_cache, partial
 from itertools import dropwhile
 from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.db.migrations.recorder import MigrationRecorder
-from django.db.models import QuerySet
+from django.db.models import OuterRef, QuerySet, Subquery
+from django.db.models.functions import Coalesce
 
 from config.shared.database import prepared_cursor
 from contests.access import withheld_parts
@@ -57,6 +58,12 @@ WHERE ours.problem_id = theirs.problem_id OR ours.sha256 = theirs.sha256 OR ours
 GROUP BY own.id, secret.id ORDER BY own.id, secret.id
 """
 
+# A transaction that has written may see changes which the ledger does not have yet.
+_LAST_CHANGE = """
+SELECT hash FROM judging_ledgerrecord WHERE thread = %s AND pg_current_xact_id_if_assigned() IS NULL
+ORDER BY n DESC LIMIT 1
+"""
+
 
 class SecretTwin(NamedTuple):
     """A `problem` that is another contest's `secret` from a `team`, or with None from visitors."""
@@ -91,7 +98,7 @@ class _Past:
             self._changes[row].append((at, data["was"]))
             if data["table"] == "window_length":
                 self._all_windows.add(row)
-        self._part = cache(self._part_at)
+        self._part = lru_cache(maxsize=1000)(self._part_at)
         self._with_own_time = {team for team, _ in (*self.timetable.starts, *self.timetable.extras)}
 
     def stand_in(self, member: _Member) -> _Member:
@@ -141,6 +148,20 @@ class _Past:
         return str(getattr(present, column, None) or "")
 
 
+def _past_of(contest: Activity) -> _Past:
+    """Return a contest's past. It is read again only when the contest's thread of the ledger has grown."""
+    with prepared_cursor() as cursor:
+        cursor.execute(_LAST_CHANGE, [contest.id])
+        last = cursor.fetchone()
+    return _kept_past(contest, bytes(last[0])) if last else _Past(contest)
+
+
+@lru_cache(maxsize=32)
+def _kept_past(contest: Activity, last_change: bytes) -> _Past:
+    # The caller's row can be older than that change.
+    return _Past(Activity.objects.filter(id=contest.id).first() or contest)
+
+
 class _Use(NamedTuple):
     """A problem in a contest. It has had the package that it shares with its twin `since` then."""
 
@@ -165,7 +186,7 @@ class _Use(NamedTuple):
         times = self.past.timetable
         part = times.part(self.problem.round_id)
         # After its start, an exam still hides the verdicts, which the twin would tell.
-        is_examined = part.id in withheld_parts(self.past.contest.feedback_level, times, at=now)
+        is_examined = part.id in withheld_parts(self.problem.round.activity.feedback_level, times, at=now)
         if not (is_examined or is_secret(now)):
             return None
         changes = {*self.past.moments(), self.since, member.joined_at, times.started_at(part, str(member.team))}
@@ -176,8 +197,16 @@ class _Use(NamedTuple):
 
 
 def _by_account(teams: QuerySet[Participant]) -> dict[int | None, _Member]:
-    rows = teams.values_list("user", "id", "joined_at")
+    """An account that took its place with a personal code came only then."""
+    moves = LedgerRecord.objects.filter(job=OuterRef("id"), data__was__has_key="user_id")
+    moved_at = Subquery(moves.order_by("-n").values("at")[:1])
+    rows = teams.values_list("user", "id", Coalesce(moved_at, "joined_at"))
     return {account: _Member(team, joined_at) for account, team, joined_at in rows}
+
+
+def upgraded_at() -> datetime:
+    """Return when the site got the first release that keeps secrets between its contests."""
+    return MigrationRecorder.Migration.objects.get(app="contests", name=FIRST_MIGRATION).applied
 
 
 def secret_twins(contest: Activity, *, at: datetime, teams: Collection[UUID] | None = None) -> Iterator[SecretTwin]:
@@ -187,13 +216,12 @@ def secret_twins(contest: Activity, *, at: datetime, teams: Collection[UUID] | N
         rows = cursor.fetchall()
     if not rows:
         return
-    migrations = MigrationRecorder.Migration.objects
-    oldest = migrations.get(app="contests", name=FIRST_MIGRATION).applied
+    oldest = upgraded_at()
     ids = [row[0] for row in rows] + [row[2] for row in rows]
     problems = Assignment.objects.select_related("round__activity__options").in_bulk(ids)
     own_teams = contest.participants.all() if teams is None else contest.participants.filter(id__in=teams)
     members = _by_account(own_teams)
-    past_of = cache(_Past)
+    past_of = cache(_past_of)
 
     @cache
     def members_of(other: Activity) -> dict[int | None, _Member]:

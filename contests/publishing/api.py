@@ -10,8 +10,10 @@ from rest_framework import serializers
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from config.shared.database import database_now
 from contests import publishing
 from contests.api.base import is_operator, only_of
+from contests.hidden_twins import secret_lanes_of
 from contests.models import Publication
 from judging.api.base import PeopleViewSet, account
 from judging.api.documents import Document
@@ -62,9 +64,15 @@ class PublicationViewSet(PeopleViewSet):
     def retrieve(self, request: Request, slug: str, number: int) -> HttpResponse:
         """One document, byte for byte what its SHA-256 is over."""
         row = _readable(request, slug).filter(number=number).first()
-        if row is None:
+        if row is None or _names_a_secret(row, request):
             raise NotFound
         return HttpResponse(row.document, content_type="application/json", headers={"ETag": f'"{row.sha256}"'})
+
+
+def _names_a_secret(row: Publication, request: Request) -> bool:
+    """Return True if another contest keeps one of the problems secret from this team. The document has their titles."""
+    team = row.activity.participants.filter(user=account(request)).first()
+    return team is not None and bool(secret_lanes_of(row.activity, team.id, at=database_now()))
 
 
 def _readable(request: Request, slug: str) -> QuerySet[Publication]:

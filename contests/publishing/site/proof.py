@@ -57,6 +57,6 @@ def _final(request: HttpRequest, slug: str) -> Publication:
     """Return the results that this reader's page shows. Raises Http404 without any, and while something of them is secret."""
     viewer = viewer_of(request, slug)
     final = final_of(viewer, board_of(viewer.contest, viewer.access.to_standings(), now=viewer.now))
-    if final is None or proof.is_secret(final, at=viewer.now):
+    if final is None or viewer.access.secret_lanes or proof.is_secret(final, at=viewer.now):
         raise Http404
     return final

@@ -3,11 +3,15 @@
 import io
 
 import pytest
+from django.db import connection
 from django.db.migrations.recorder import MigrationRecorder
 from django.test import Client
+from django.test.utils import CaptureQueriesContext
+from django.urls import reverse
 
 from config.shared.database import database_now
 from contests.access import Role
+from contests.accounts import personal_codes
 from contests.clarifications import questions as clarifications
 from contests.hidden_twins import FIRST_MIGRATION
 from contests.models import Activity, Assignment, Colleague, ContestOptions, Participant, Round, WindowLength
@@ -18,6 +22,7 @@ from contests.schedule.store import start_window
 from judging.transactions import one_transaction
 from tests import factories
 from tests.contests.changes.scene import HOUR, dialog, echo_package
+from tests.support.checker import publish
 from tests.support.doors import first_events, site_addresses, unpacked
 from tests.support.open_forms import OpenForm
 from tests.support.reading import words
@@ -93,6 +98,11 @@ def _joins(lesson):
     return lambda: factories.ParticipantFactory(activity=lesson.activity, user=lesson.ravens.user)
 
 
+def _enters_a_code(lesson):
+    code = personal_codes.renew(lesson.ravens)
+    return lambda: personal_codes.redeem(code, lesson.ravens.user)
+
+
 def _is_backdated(lesson):
     lesson.at("before")
     return lambda: lesson.at("running")
@@ -115,7 +125,7 @@ def _starts_its_window(lesson):
     return lambda: start_window(lesson.ravens, position=1)
 
 
-@pytest.mark.parametrize("prepare", [_joins, _is_backdated, _is_moved, _loses_its_windows, _starts_its_window])
+@pytest.mark.parametrize("prepare", [_joins, _enters_a_code, _is_backdated, _is_moved, _loses_its_windows, _starts_its_window])
 def test_it_stays_hidden_however_the_team_would_come_to_see_it(lesson, prepare):
     add(lesson.activity)
     show = prepare(lesson)
@@ -206,6 +216,41 @@ def test_only_an_operator_of_the_exam_allows_it(lesson, teacher):
 
     assert reads(lesson.ravens)
     assert "is hidden from" not in words(teacher.get("/admin/contest/cup/"))
+
+
+def test_a_code_for_the_exam_takes_away_nothing_that_its_account_could_read(lesson):
+    exam = exam_of(lesson)
+    code = personal_codes.renew(exam.participants.get())
+    add(lesson.activity)
+
+    personal_codes.redeem(code, lesson.ravens.user)
+
+    assert reads(lesson.ravens)
+
+
+def test_the_past_of_unchanged_contests_is_read_once(lesson):
+    exam_of(lesson)
+    add(lesson.activity)
+    assert not reads(lesson.ravens)
+
+    with CaptureQueriesContext(connection) as queries:
+        assert not reads(lesson.ravens)
+
+    assert [query for query in queries if "window_length" in query["sql"]] == []
+
+
+def test_published_results_do_not_name_a_hidden_problem(lesson):
+    exam_of(lesson)
+    add(lesson.activity)
+    lesson.at("results shown")
+    publish(lesson.activity)
+    doors = ["/contests/cup/results", reverse("results_document", args=["cup"]), "/api/v1/activities/cup/publications/1"]
+
+    def naming(team):
+        client = factories.logged_in(team.user)
+        return [door for door in doors if TITLE in unpacked(client.get(door).getvalue())]
+
+    assert (naming(lesson.ravens), naming(lesson.otters)) == ([], doors[1:])
 
 
 def test_between_organizers_nothing_is_hidden(lesson):
