@@ -1,6 +1,5 @@
 """Which problems hide from teams what their programs print. A program can print the files that its problem includes."""
 
-import hashlib
 from uuid import UUID
 
 from django.db.models import Q
@@ -9,9 +8,6 @@ from contests.models import Assignment
 from contests.models.problems import CheckedWarnings, HiddenOutput, add_answers
 from contests.problems.statements import statement_of
 from judging.models import ProblemVersion, present_version, present_versions
-
-SHOWN = hashlib.sha256(b"shows output").hexdigest()
-"""Among a problem's answered warnings once the jury has chosen Show output. So the answer goes along with the problem."""
 
 
 def hides_output(assignment: UUID, version: ProblemVersion | None) -> bool:
@@ -31,8 +27,10 @@ def mark(assignment: Assignment) -> None:
 
 
 def unmark(assignment: Assignment) -> None:
+    """Show the output with the present files. As an answered warning, that choice goes along with the problem."""
     HiddenOutput.objects.filter(assignment=assignment).delete()
-    add_answers(assignment, [SHOWN])
+    if version := present_version(assignment):
+        add_answers(assignment, [digest for _, digest in statement_of(version).secret_files])
 
 
 def unguarded_files(assignment: Assignment, version: ProblemVersion | None) -> tuple[str, ...]:
@@ -40,8 +38,9 @@ def unguarded_files(assignment: Assignment, version: ProblemVersion | None) -> t
     files = statement_of(version).secret_files if version else ()
     if not files or hides_output(assignment.id, version):
         return ()
-    is_answered = CheckedWarnings.objects.filter(assignment=assignment, digests__contains=[SHOWN]).exists()
-    return () if is_answered else files
+    answers = CheckedWarnings.objects.filter(assignment=assignment).first()
+    shown = answers.digests if answers else []
+    return tuple(dict.fromkeys(name for name, digest in files if digest not in shown))
 
 
 def guard(assignment: Assignment) -> None:

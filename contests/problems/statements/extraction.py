@@ -1,6 +1,7 @@
 """Take the parts for teams out of a package. A package can have gigabytes, so that is done when it is uploaded."""
 
 import filecmp
+import hashlib
 import shutil
 import zipfile
 from collections.abc import Sequence
@@ -166,7 +167,7 @@ def _with_programs(statement: Statement, package: Any) -> Statement:
     return replace(statement, own_program=name, accepts_by_default=bool(checker) and not metadata)
 
 
-def _secret_files(included: Sequence[Path | None], root: Path) -> tuple[str, ...]:
+def _secret_files(included: Sequence[Path | None], root: Path) -> tuple[tuple[str, str], ...]:
     """The content decides, because a sample grader for teams often has the name of the secret one."""
     given = [path for path in root.glob("attachments/**/*") if path.is_file()]
     secret = []
@@ -174,7 +175,8 @@ def _secret_files(included: Sequence[Path | None], root: Path) -> tuple[str, ...
         if path is None or not path.stat().st_size or _gives_only_streams(path.name, root):
             continue
         if not any(filecmp.cmp(path, other, shallow=False) for other in given):
-            secret.append(path.name)
+            with path.open("rb") as content:
+                secret.append((path.name, hashlib.file_digest(content, "sha256").hexdigest()))
     return tuple(dict.fromkeys(secret))
 
 

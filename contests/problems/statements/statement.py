@@ -80,8 +80,8 @@ class Statement:
     """True if its checker accepts by ending with 0, as one made for another system may always do."""
     included: tuple[str, ...] = ()
     """The names of the files that are added to a team's program."""
-    secret_files: tuple[str, ...] = ()
-    """Those of them that teams cannot download, and that are not Assize's own."""
+    secret_files: tuple[tuple[str, str], ...] = ()
+    """The name and SHA-256 of those that teams cannot download, and that are not Assize's own."""
     has_token: bool = False
     """True if the grader of a converted problem prints a secret, by which its checker knows the grader's output."""
 

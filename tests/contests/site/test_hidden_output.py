@@ -146,6 +146,22 @@ def test_a_new_problem_hides_output_unless_teams_can_download_its_grader(db, dow
     assert hidden_output.is_marked(problem.id) is is_hidden
 
 
+def test_show_output_holds_only_for_the_files_of_that_moment(db):
+    def package(grader, **more):
+        return io.BytesIO(dropping.archive(SUM | {"include/python3/grader.py": grader} | more))
+
+    def replace(content):
+        packages.replace(problem, packages.read(content, name="graded.zip"), packages.keep(content, name="graded.zip"))
+
+    problem = packages.add(factories.RoundFactory().activity, package("plain = 1\n"), name="graded.zip")
+    hidden_output.unmark(problem)
+
+    replace(package("plain = 1\n", README="New"))
+    assert not hidden_output.is_marked(problem.id)
+    replace(package(f"{SECRET} = 1\n"))
+    assert hidden_output.is_marked(problem.id)
+
+
 def test_the_overview_asks_about_a_stored_problem_until_the_jury_has_chosen(lesson, graded, jury):
     def asked():
         return [matter.bold for matter in included_file_matters(lesson.contest, database_now())]
