@@ -147,9 +147,13 @@ def _next_number(activity: UUID) -> int:
 
 
 def change_topic(clarification: UUID, topic: Topic) -> None:
-    """Move a clarification to another category or problem."""
+    """Move a clarification to another category or problem. A message to several teams moves for all of them."""
     with one_transaction():
-        Clarification.objects.filter(id=clarification).update(about=topic.about, category=topic.category)
+        moved = Q(id=clarification)
+        messages = Clarification.objects.filter(question="", team__isnull=False)
+        if one := messages.filter(id=clarification).first():
+            moved = Q(id__in=messages.filter(activity=one.activity_id, asked_at=one.asked_at))
+        Clarification.objects.filter(moved).update(about=topic.about, category=topic.category)
 
 
 def answer(clarification: UUID, text: str, *, by: str, to_all: bool, before_start: bool = False) -> None:

@@ -36,6 +36,16 @@ def test_only_the_group_reads_it_and_the_jury_sees_it_once(rooms):
     assert (listed.count(TEXT), "to 2 teams" in listed) == (1, True)
 
 
+def test_another_category_holds_for_the_whole_group(rooms):
+    first, _ = questions.message([rooms.ravens, rooms.otters], TEXT, by="user:1")
+    questions.message([rooms.ravens], TEXT, by="user:1")
+
+    questions.change_topic(first.id, questions.Topic("Computers", category="sysops"))
+
+    categories = rooms.activity.clarifications.order_by("asked_at").values_list("category", flat=True)
+    assert list(categories) == ["sysops", "sysops", "general"]
+
+
 def test_teams_that_have_not_started_get_it_only_on_purpose(rooms):
     rooms.use_windows(60, started=(rooms.ravens,))
     form = OpenForm(rooms.browser(Role.JURY), ANNOUNCE)
