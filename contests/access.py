@@ -288,7 +288,7 @@ def _within_original(access: Access, copy: Times, original: Times, *, at: dateti
     public = access_to(original, Role.PUBLIC, at=at, timetable=times)
     hidden = set()
     for lane, part in copy.parts_in_original().items():
-        if part is None or not public.shows(part, at=at):
+        if part is None or public.is_outside or not public.shows(part, at=at):
             hidden.add(lane)
     return replace(
         access,

@@ -10,11 +10,12 @@ from typing import Any, NamedTuple
 
 import structlog
 from django.db import IntegrityError, connection
-from django.db.models import Q, QuerySet
+from django.db.models import Exists, F, OuterRef, Q, QuerySet
 from django.http import HttpRequest
 
 from config.shared.database import Clock
-from contests.models import Activity
+from contests.hidden_twins import upgraded_at
+from contests.models import Activity, ContestSubmission, Operator, Participant
 from contests.models.logins import Computer, LoginAddress
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.transactions import side_write
@@ -76,7 +77,23 @@ def _store(contest: str, visits: list[Visit]) -> None:
 
 def logins_in(contest: Activity) -> QuerySet[LoginAddress]:
     """Return the logins of a contest's teams. Those that a late sweep has not deleted yet are left out."""
-    return LoginAddress.objects.filter(team__activity=contest, at__gt=Clock() - KEPT_FOR)
+    # Earlier releases noted each login for every contest that listed the account.
+    is_visit = Q(at__gt=upgraded_at()) | Q(team__in=contest.participants.filter(_is_no_stranger()))
+    return LoginAddress.objects.filter(is_visit, team__activity=contest, at__gt=Clock() - KEPT_FOR)
+
+
+def accepted_places(account: Any) -> QuerySet[Participant]:
+    """Return the places to which a login may lead. Opening any other would give a stranger the account's address."""
+    visits = LoginAddress.objects.filter(team=OuterRef("id"), at__gt=upgraded_at())
+    return Participant.objects.filter(_is_no_stranger() | Exists(visits), user=account)
+
+
+def _is_no_stranger() -> Q:
+    """Return the condition for teams that no limited operator can have listed without the account's knowledge."""
+    limited = Operator.objects.filter(organization=OuterRef("activity__organization"))
+    is_owned = Q(user__owner__organization=F("activity__organization"))
+    has_sent = Exists(ContestSubmission.objects.filter(team=OuterRef("id")))
+    return is_owned | ~Exists(limited) | has_sent
 
 
 def delete_old_logins() -> bool:

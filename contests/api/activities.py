@@ -28,6 +28,7 @@ from contests.pools.forecast import Forecast
 from contests.schedule import prepare
 from contests.schedule.contest_changes import EndNow
 from contests.schedule.store import start_window
+from contests.site.confinement import enter
 from contests.submissions.submit import participant_of
 from judging.api.base import account, actor, note_commit
 from judging.api.documents import TagsSerializer
@@ -79,6 +80,9 @@ class ActivityViewSet(ContestViewSet):
     def retrieve(self, request: Request, slug: str) -> Response:
         """One with its rounds; with the problems of the rounds that have begun, for those who take part."""
         seen = visibility.look_into(account(request), slug, everything=is_operator(request, VIEW), only=only_of(request))
+        if seen.team and seen.activity.is_confined:
+            # The team's time may have begun since the first check.
+            enter(request._request, account(request), slug)
         return Response(_document(request, seen))
 
     @extend_schema(request=ActivityChangeSerializer, responses=ActivityWithRounds)

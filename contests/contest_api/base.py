@@ -69,13 +69,20 @@ class ContestApiView(ApiViewSet):
     def reader(self) -> Reader:
         reader = reader_of(self.login, self.kwargs["slug"])
         if reader.team:
-            account = self.login.user if isinstance(self.login, ApiToken) else self.login
-            enter(self.request._request, account, self.kwargs["slug"])
+            self._enter()
         return reader
 
     @cached_property
     def view(self) -> View:
-        return current_view(self.reader.contest, self.reader.audience)
+        view = current_view(self.reader.contest, self.reader.audience)
+        if self.reader.team and view.contest.is_confined:
+            # The team's time may have begun since the first check.
+            self._enter()
+        return view
+
+    def _enter(self) -> None:
+        account = self.login.user if isinstance(self.login, ApiToken) else self.login
+        enter(self.request._request, account, self.kwargs["slug"])
 
     def answer(self, kind: str, data: Document) -> HttpResponse:
         """Return a document in the version that the address asks for."""

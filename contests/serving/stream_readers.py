@@ -4,6 +4,8 @@ import io
 import time
 from concurrent.futures import Executor
 from functools import partial
+from typing import NamedTuple
+from uuid import UUID
 
 from django.conf import settings
 from django.db.models import CharField, F, QuerySet
@@ -16,10 +18,11 @@ from config.server.wsgi_request import Scope, Wsgi, environ_of, headers_of
 from config.server.wsgi_stream import ask
 from config.shared.prepared import InArray, Parameter, prepared
 from contests.access import Role
-from contests.models import Activity, Participant
+from contests.models import Activity, Computer, Participant
 from contests.models.options import confined_contests
 from contests.serving.batches import Answers, Batches, Turns
 from contests.serving.logins import logged_in
+from contests.site.confinement import COOKIE, computer_at, plainly_in_room
 from contests.site.live.subscription import READER, Reader
 from judging.errors import StorageUnavailable
 from judging.transactions import one_read
@@ -29,6 +32,11 @@ RECHECK_RESTS = 99
 """No person waits for a recheck."""
 
 
+class Caller(NamedTuple):
+    session: str
+    computer: Computer
+
+
 class StreamReaders:
     """The readers of one process's streams."""
 
@@ -36,16 +44,19 @@ class StreamReaders:
         self._app = app
         self._pages = pools.pages
         call, turns = partial(_in_thread, pools.shared), Turns()
-        self._arriving: Batches[str, str, Reader | None] = Batches(call, rests=ARRIVAL_RESTS, turns=turns, is_urgent=lambda _: True)
-        self._staying: Batches[str, str, Reader | None] = Batches(call, rests=RECHECK_RESTS, turns=turns, is_urgent=lambda _: False)
+        self._arriving: Batches[str, Caller, Reader | None] = Batches(call, rests=ARRIVAL_RESTS, turns=turns, is_urgent=lambda _: True)
+        self._staying: Batches[str, Caller, Reader | None] = Batches(call, rests=RECHECK_RESTS, turns=turns, is_urgent=lambda _: False)
 
     async def reader_of(self, scope: Scope, slug: str, *, is_recheck: bool = False) -> Reader:
         """Return who sent this request. That grants nothing: each poll asks what the role may see. Raises Refusal, CallerGone."""
-        session = parse_cookie(headers_of(scope).get("HTTP_COOKIE", "")).get(settings.SESSION_COOKIE_NAME)
+        cookies = parse_cookie(headers_of(scope).get("HTTP_COOKIE", ""))
+        session = cookies.get(settings.SESSION_COOKIE_NAME)
         if not session:
             return Reader()
         batches = self._staying if is_recheck else self._arriving
-        reader = await batches.ask(slug, session, is_gone=scope.get("assize.is_gone", bool))
+        address, _ = scope.get("client") or (None, None)
+        caller = Caller(session, computer_at(address, cookies.get(COOKIE)))
+        reader = await batches.ask(slug, caller, is_gone=scope.get("assize.is_gone", bool))
         return reader or await self._ask_application(dict(scope))
 
     async def _ask_application(self, scope: Scope) -> Reader:
@@ -56,24 +67,30 @@ class StreamReaders:
         return reader
 
 
-async def _in_thread(pool: Executor, slug: str, sessions: list[str]) -> Answers[Reader | None]:
-    return await in_thread(pool, partial(_readers, slug, sessions))
+async def _in_thread(pool: Executor, slug: str, callers: list[Caller]) -> Answers[Reader | None]:
+    return await in_thread(pool, partial(_readers, slug, callers))
 
 
-def _readers(slug: str, sessions: list[str]) -> Answers[Reader | None]:
-    """Return the reader of each session; None where only the application knows it."""
+def _readers(slug: str, callers: list[Caller]) -> Answers[Reader | None]:
+    """Return the reader of each caller; None where only the application knows it."""
     began = time.thread_time()
     with limited(settings.DATABASE_CALL_SECONDS), one_read():
-        accounts = dict(logged_in(sessions))
+        accounts = dict(logged_in([caller.session for caller in callers]))
         teams = dict(_teams(slug, list(accounts.values())))
-        is_confined = bool(_confined(slug))
-    readers = {}
-    for session, account in accounts.items():
-        if account not in teams:
-            readers[session] = Reader()
-        elif not is_confined:
-            readers[session] = Reader(Role.TEAM, teams[account], account)
-    return Answers([readers.get(session) for session in sessions], time.thread_time() - began)
+        by_session = {
+            session: Reader(Role.TEAM, teams[account], account) if account in teams else Reader() for session, account in accounts.items()
+        }
+        readers = [by_session.get(caller.session) for caller in callers]
+        for contest in _confined(slug):
+            readers = _within_room(contest, callers, readers)
+    return Answers(readers, time.thread_time() - began)
+
+
+def _within_room(contest: Activity, callers: list[Caller], readers: list[Reader | None]) -> list[Reader | None]:
+    """Return these readers, with None for the teams that the room may refuse."""
+    teams = {place: (UUID(reader.team), callers[place].computer) for place, reader in enumerate(readers) if reader and reader.team}
+    passes = dict(zip(teams, plainly_in_room(contest, teams.values()), strict=True))
+    return [reader if passes.get(place, True) else None for place, reader in enumerate(readers)]
 
 
 @prepared
@@ -83,5 +100,5 @@ def _teams(slug: Parameter, accounts: Parameter) -> QuerySet[Participant, tuple[
 
 
 @prepared
-def _confined(slug: Parameter) -> QuerySet[Activity, tuple[str]]:
-    return Activity.objects.filter(confined_contests(), slug=slug).order_by().values_list("slug")
+def _confined(slug: Parameter) -> QuerySet[Activity]:
+    return Activity.objects.filter(confined_contests(), slug=slug).select_related("options").order_by()

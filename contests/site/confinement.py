@@ -5,10 +5,12 @@ Pages, downloads, streams and both APIs all call `require_in_room`. Shared pages
 
 import hashlib
 import secrets
+from collections.abc import Collection
 from contextlib import suppress
 from datetime import datetime, timedelta
 from http import HTTPStatus
 from typing import Any
+from uuid import UUID
 
 from django.conf import settings
 from django.db import IntegrityError
@@ -114,6 +116,21 @@ def require_in_room(request: HttpRequest, team: Participant, account: Any) -> No
         raise OtherComputer(text, contest=contest)
 
 
+def plainly_in_room(contest: Activity, callers: Collection[tuple[UUID, Computer]]) -> list[bool]:
+    """Return for many teams at once whether they pass. With False, only `require_in_room` can tell."""
+    options, teams = options_of(contest), {team for team, _ in callers}
+    bound = set(Computer.objects.filter(team__in=teams, is_bound=True).values_list("team", "digest"))
+    times, now = contest.timetable(teams=teams), database_now()
+
+    def passes(team: UUID, computer: Computer) -> bool:
+        if not is_working(times, str(team), at=now):
+            return True
+        is_own = bool(computer.digest) and (team, computer.digest) in bound
+        return is_in_networks(computer.address, options.networks) and (is_own or not options.one_computer)
+
+    return [passes(team, computer) for team, computer in callers]
+
+
 def _holds(request: HttpRequest, team: Participant, account: Any) -> bool:
     """Return True while the team's work counts, unless its account runs the contest."""
     contest = team.activity
@@ -150,9 +167,12 @@ def _computer_of(request: HttpRequest) -> Computer:
     """Return the unsaved computer that sent a request. A browser without the cookie gets one with the answer."""
     if not request.path.startswith("/api/") and not request.COOKIES.get(COOKIE):
         request.COOKIES[COOKIE] = secrets.token_urlsafe()
-    cookie = request.COOKIES.get(COOKIE)
+    return computer_at(request.META.get("REMOTE_ADDR"), request.COOKIES.get(COOKIE))
+
+
+def computer_at(address: str | None, cookie: str | None) -> Computer:
     digest = hashlib.sha256(cookie.encode(errors="replace")).hexdigest() if cookie else ""
-    return Computer(address=request.META.get("REMOTE_ADDR") or "0.0.0.0", digest=digest)
+    return Computer(address=address or "0.0.0.0", digest=digest)
 
 
 def with_cookie(request: HttpRequest, response: HttpResponse) -> HttpResponse:

@@ -17,7 +17,7 @@ from contests.models import Activity, Participant
 from contests.models.contest_api import postponed
 from contests.registry import FINAL_RESULTS
 from contests.scoreboard.board import assignments_of
-from contests.site.viewer import viewer_of
+from contests.site.viewer import viewer_from_afar
 from contests.visibility import known_to
 
 ALWAYS = datetime.min.replace(tzinfo=UTC)
@@ -34,8 +34,11 @@ def index(request: HttpRequest) -> HttpResponse:
     own = set(Participant.objects.filter(user=request.user.pk).values_list("activity", flat=True))
     # A team's own contest, even while another one runs.
     top = min([*running, *coming], key=lambda contest: contest.id not in own, default=None)
+    viewer = viewer_from_afar(request.user, top.slug) if top else None
     context = {
-        "viewer": viewer_of(request, top.slug) if top else None,
+        "viewer": viewer,
+        # Its stream would be a request to the contest, which the room can refuse.
+        "has_no_stream": viewer and viewer.contest.is_confined and viewer.phase != "before",
         "next": top,
         "running": [contest for contest in running if contest != top],
         "coming": [(contest, timeuntil(contest.opens_at or now, now, depth=1)) for contest in coming if contest != top],

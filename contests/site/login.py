@@ -13,7 +13,9 @@ from django.utils.translation import gettext_lazy as _
 from config.shared.database import database_now
 from config.shared.pages.not_done import FormResponse
 from contests.accounts import joining, registration
-from contests.models import Activity, RegistrationMode
+from contests.accounts.login_addresses import accepted_places
+from contests.models import Activity, RegistrationMode, options_of
+from contests.models.options import is_in_networks
 from contests.site.accounts.openid import remember_logout
 from contests.site.contests import by_phase
 
@@ -63,9 +65,13 @@ class Login(views.LoginView):
         user: Any = self.request.user
         if user.is_staff:
             return reverse("admin:index")
-        running, coming, past = by_phase(Activity.objects.filter(participants__user=user, practice_for=None), at=database_now())
+        own = Activity.objects.filter(participants__in=accepted_places(user), practice_for=None)
+        running, coming, past = by_phase(own.select_related("options"), at=database_now())
         first = next(iter([*running, *coming, *past]), None)
-        return reverse("contest", args=[first.slug]) if first else "/"
+        address = self.request.META.get("REMOTE_ADDR") or "0.0.0.0"
+        if first is None or not is_in_networks(address, options_of(first).networks):
+            return "/"
+        return reverse("contest", args=[first.slug])
 
 
 class Logout(views.LogoutView):

@@ -207,7 +207,16 @@ def viewer_of(request: HttpRequest, slug: str) -> Viewer:
     """
     if is_for_newcomers(request):
         return _newcomer(request, Activity.objects.select_related("options").get(slug=slug))
-    user: Any = request.user
+    viewer = viewer_from_afar(request.user, slug)
+    if viewer.team:
+        note_visit(request, request.user, slug)
+        # After the access was read, or the start could fall between the two.
+        require_in_room(request, viewer.team, request.user)
+    return viewer
+
+
+def viewer_from_afar(user: Any, slug: str) -> Viewer:
+    """Return the same reader for a page that shows only the contest's times. That is no visit, and needs no room."""
     contest = known_contest(user, slug)
     if contest is None:
         raise Http404 if user.is_authenticated else LoginNeeded
@@ -216,8 +225,6 @@ def viewer_of(request: HttpRequest, slug: str) -> Viewer:
         return _viewer(contest, _role_of(user, contest), None)
     (team,) = teams
     team.activity = contest
-    note_visit(request, user, contest.slug)
-    require_in_room(request, team, user)
     return _viewer(contest, Role.TEAM, team)
 
 

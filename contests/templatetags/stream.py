@@ -18,7 +18,7 @@ register = template.Library()
 def stream(context: Any) -> str:
     """Return the element that contests/static/site/live.js reads; nothing on a page that does not change for its reader."""
     viewer, request = context.get("viewer"), context.get("request")
-    if not viewer or not request or not request.resolver_match:
+    if not viewer or not request or not request.resolver_match or context.get("has_no_stream"):
         return ""
     route = request.resolver_match
     # A refused submission is shown on the team's page.

@@ -24,9 +24,12 @@ MOST_SHOWN = 20
 
 
 def allowable(team: Participant) -> list[Computer]:
-    """Return the team's refused computers that are within the networks, the latest first."""
+    """Return the team's refused browsers that are within the networks, the latest first.
+
+    A program has no cookie. Bound at a shared address, it would lock out itself and the browser.
+    """
     options = options_of(team.activity)
-    refused = team.computers.filter(is_bound=False) if options.one_computer else ()
+    refused = team.computers.filter(is_bound=False).exclude(digest="") if options.one_computer else ()
     return [one for one in refused if is_in_networks(one.address, options.networks)]
 
 
@@ -67,12 +70,13 @@ def refusal_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
     computers = Computer.objects.filter(team__activity=contest)
     bound = set(computers.filter(is_bound=True).values_list("team", flat=True)) if options.one_computer else set()
     inside: dict[Participant, Computer] = {}
+    programs: dict[Participant, Computer] = {}
     outside: dict[Participant, Computer] = {}
     for one in computers.filter(is_bound=False, at__gt=now - SHOWN_FOR).select_related("team"):
         if not is_in_networks(one.address, options.networks):
             outside.setdefault(one.team, one)
         elif one.team_id in bound:
-            inside.setdefault(one.team, one)
+            (inside if one.digest else programs).setdefault(one.team, one)
 
     # By name, because each further refusal would move a line under the operator's pointer.
     for team in sorted(inside, key=str)[:MOST_SHOWN]:
@@ -84,6 +88,16 @@ def refusal_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
             address=reverse("admin:contests_participant_allow_computer", args=[team.id]),
             icon="computer",
             permission=MOVE,
+        )
+    for team in sorted(programs, key=str)[:MOST_SHOWN]:
+        yield Matter(
+            matter=f"program {team.id}",
+            bold=f"A program of {team.called} was refused at {programs[team].address}.",
+            rest="It passes only from the address of the confirmed browser, and only if nobody else works there.",
+            button="Open settings",
+            address=reverse("jury_settings", args=[contest.slug]),
+            red=False,
+            icon="computer",
         )
     for team in sorted(outside, key=str)[:MOST_SHOWN]:
         yield Matter(

@@ -9,6 +9,9 @@ from django.test import Client
 
 from config.shared.database import database_now
 from contests.access import Role
+from contests.accounts.login_addresses import logins_in
+from contests.accounts.ownership import set_owner
+from contests.hidden_twins import upgraded_at
 from contests.models.logins import LoginAddress
 from contests.submissions.erase import erase_participant
 from judging import queue
@@ -53,6 +56,24 @@ def test_every_way_into_a_contest_notes_the_address_and_a_login_alone_does_not(c
         ("Newts", "192.0.2.6"),
         ("Toads", "192.0.2.7"),
     ]
+
+
+def test_a_limited_operator_learns_no_address_by_listing_a_stranger(cup):
+    cup.at("running")
+    organizer = OperatorFactory().organization
+    cup.activity.organization = organizer
+    cup.activity.save(update_fields=["organization"])
+    set_owner([cup.otters.user], organizer.id)
+    for team in (cup.otters, cup.ravens):
+        LoginAddress.objects.create(team=team, address="192.0.2.1", at=upgraded_at())
+    stranger = logged_in(cup.ravens.user)
+
+    assert logged_in(cup.otters.user).get("/login").url == "/contests/cup"
+    assert stranger.get("/login", follow=True).redirect_chain == [("/", 302)]
+    assert not logins_in(cup.activity).filter(team=cup.ravens).exists()
+
+    stranger.get("/contests/cup")
+    assert stranger.get("/login").url == "/contests/cup"
 
 
 def test_the_page_hints_at_several_and_shared_addresses_within_a_period(cup, client):

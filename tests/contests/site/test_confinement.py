@@ -4,15 +4,18 @@ import base64
 
 import pytest
 from django.test import Client
+from django.utils.module_loading import import_string
 
 from config.shared.database import database_now
 from contests.access import Role
 from contests.accounts.login_addresses import delete_old_logins
+from contests.admin.teams.computers import allowable
 from contests.clarifications import questions as clarifications
 from contests.contest_api.readers import reader_of, still_allowed
 from contests.models import Activity, Computer, ContestOptions, PersonalTime
-from contests.serving.stream_readers import _readers
-from contests.site.confinement import COOKIE
+from contests.practice.copies import enter
+from contests.serving.stream_readers import Caller, _readers
+from contests.site.confinement import COOKIE, computer_at
 from tests import factories
 from tests.support.doors import first_events, site_addresses, unpacked
 from tests.support.open_forms import OpenForm
@@ -95,8 +98,74 @@ def test_no_shared_page_and_no_stream_passes_by_the_rule(exam):
     client = browser(exam.ravens, HOME)
 
     assert shared(client, "/problems/A") is None
-    assert _readers("cup", [client.session.session_key])[0] == [None]
     assert first_events(client) == {}
+
+
+def test_streams_in_the_room_are_checked_together_and_others_by_the_application(exam):
+    seat = seated(exam.ravens)
+    cookie = seat.cookies[COOKIE].value
+    computers = [computer_at(SEAT, cookie), computer_at(HOME, cookie), computer_at(SEAT, "another")]
+    callers = [Caller(seat.session.session_key, computer) for computer in computers]
+
+    assert [bool(reader) for reader in _readers("cup", callers)[0]] == [True, False, False]
+    exam.at("before")
+    assert all(_readers("cup", callers)[0])
+
+
+def test_at_home_the_login_leads_to_the_list_of_contests_and_that_is_no_visit(exam):
+    factories.ParticipantFactory(activity=factories.ActivityFactory(slug="homework"), user=exam.ravens.user)
+    home, seat = browser(exam.ravens, HOME), browser(exam.ravens, SEAT)
+
+    assert (home.get("/login").url, seat.get("/login").url) == ("/", "/contests/cup")
+    for client in (home, seat):
+        page = client.get("/").content.decode()
+        assert ('href="/contests/homework"' in page, 'id="stream"' in page) == (True, False)
+    assert (Computer.objects.count(), exam.ravens.logins.count()) == (0, 0)
+
+
+@pytest.mark.parametrize(
+    ("door", "reading"),
+    [
+        (PAGE, "contests.site.viewer.known_contest"),
+        (API, "contests.visibility.look_into"),
+        ("/api/ccs/contests/cup/problems", "contests.contest_api.base.current_view"),
+    ],
+)
+def test_a_request_from_home_during_which_the_exam_starts_is_refused(exam, monkeypatch, door, reading):
+    exam.at("before")
+    client = browser(exam.ravens, HOME) if door == PAGE else at(HOME, program_of(exam.ravens.user))
+    read = import_string(reading)
+
+    def read_after_the_start(*args, **kwargs):
+        exam.at("running")
+        return read(*args, **kwargs)
+
+    monkeypatch.setattr(reading, read_after_the_start)
+
+    assert client.get(door).status_code == 403
+
+
+def test_a_refused_program_is_explained_and_cannot_replace_the_browser(exam):
+    seated(exam.ravens)
+    seated(exam.otters)
+    at(SEAT, program_of(exam.ravens.user)).get(API)
+
+    overview = words(exam.browser(Role.JURY).get("/admin/contest/cup/"))
+
+    assert f"Ravens was refused at {SEAT}. It passes only" in overview
+    assert ("Allow this computer" in overview, allowable(exam.ravens)) == (False, [])
+
+
+def test_the_copy_for_practice_shows_no_problem_while_the_exam_is_open_again(exam):
+    exam.at("results shown")
+    ContestOptions.objects.update(practice_for_all=True)
+    account = factories.UserFactory()
+    page = f"/contests/{enter(Activity.objects.get(), account).slug}/problems/A"
+    assert TITLE in words(factories.logged_in(account).get(page))
+
+    exam.at("running")
+
+    assert TITLE not in words(factories.logged_in(account).get(page))
 
 
 def test_visitors_see_the_scoreboard_but_no_problem_until_the_end(exam):

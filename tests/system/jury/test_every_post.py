@@ -302,7 +302,7 @@ def _contests(jury: Operating) -> None:
     contest.join_requests.create(user=factories.UserFactory(), name="Late")
     jury.send("contests_activity_admit", contest, admitted=[])
     ContestOptions.objects.update_or_create(activity=contest, defaults={"one_computer": True})
-    refused = jury.cup.ravens.computers.create(address="192.0.2.1", at=database_now())
+    refused = jury.cup.ravens.computers.create(address="192.0.2.1", digest="ab12", at=database_now())
     jury.send("contests_participant_allow_computer", jury.cup.ravens, computer=refused.id)
     jury.send("contests_activity_free_computers", contest)
     ContestOptions.objects.update(one_computer=False)
