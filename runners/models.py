@@ -245,6 +245,12 @@ class Runner(models.Model):
         editable=False,
         help_text="Its machine says so. Other makers' runners need not say anything. The trigger that sets `kind` keeps this too.",
     )
+    turns = models.JSONField(
+        default=dict,
+        db_default={},
+        editable=False,
+        help_text="The turn that it took last in each circle of events. A claim goes on from there.",
+    )
     kind = models.UUIDField(
         db_default=RandomUUID(),
         editable=False,

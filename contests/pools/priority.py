@@ -1,4 +1,4 @@
-"""Give a contest another priority, with the jobs that it has open."""
+"""Give a contest another priority, with its open jobs and runs."""
 
 from contextlib import suppress
 
@@ -15,7 +15,8 @@ def prioritise_contest(contest: Activity, priority: Priority, *, by: str, reason
     if contest.original:
         raise MalformedRequest("A copy for practice keeps its priority.")
     lanes = Lane.objects.filter(assignment__round__activity=contest)
-    jobs = Job.objects.filter(lane__in=lanes, state__in=OPEN, priority=contest.priority, urgent=False, submission__late=False)
+    of_runs = Lane.objects.filter(runs_of__assignment__round__activity=contest)
+    jobs = Job.objects.filter(lane__in=lanes | of_runs, state__in=OPEN, priority=contest.priority, urgent=False, submission__late=False)
     jobs = jobs.exclude(submission__jobs__state=JobState.COMPLETED)
 
     def move_jobs() -> None:
@@ -27,5 +28,7 @@ def prioritise_contest(contest: Activity, priority: Priority, *, by: str, reason
     move_jobs()
     with one_transaction():
         Activity.objects.filter(id=contest.id).update(priority=priority)
+        # The problems' own lanes are locked first, as when a run starts.
         lanes.update(priority=priority)
+        of_runs.update(priority=priority)
     move_jobs()

@@ -79,6 +79,7 @@ def _lane(round_: Round, problem: Problem, *, version: ProblemVersion | None, co
         config=_with_contests_factors(config, problem, round_.activity),
         version=version,
         priority=round_.activity.priority,
+        event=round_.activity_id,
         hold=Hold.TRIAL,
         is_trial=round_.activity.demo,
     )

@@ -24,7 +24,6 @@ from judging.models import Lane
 from judging.queue import NewSubmission, SourceFile
 from judging.queue.sending_limits import one_at_a_time
 from judging.queue.submit import submit_within
-from judging.rules.states import Priority
 from judging.transactions import one_transaction
 from runners.agent.running import RUN_TYPE, sample_digest
 
@@ -122,13 +121,12 @@ def _lane_for(assignment: Assignment) -> UUID:
 
 
 def _setup_from(judged_in: Lane) -> dict[str, object]:
-    # Behind the submissions of every ordinary contest, and behind this contest's even if it has a low priority.
-    priority = min(max(Priority.PRACTICE, judged_in.priority + 1), Priority.JURY)
     return {
         "problem_id": judged_in.problem_id,
         "pools": judged_in.pools,
         "config": judged_in.config,
-        "priority": priority,
+        "priority": judged_in.priority,
+        "event": judged_in.event,
         "is_trial": judged_in.is_trial,
     }
 

@@ -2,14 +2,17 @@
 
 from collections import Counter
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import datetime, timedelta
 
-from django.db.models import F, Q, QuerySet
+from django.db.models import Count, F, Q, QuerySet
 from django.urls import reverse_lazy
 
-from contests.access import ended_now
+from contests.access import Feedback, ended_now, has_started, is_over
 from contests.matters import Trouble
 from contests.models import Activity, Assignment
+from contests.models.runs import Run
+from contests.pools.expected import CAN_WAIT
 from contests.runs.limits import LIMITS
 from contests.runs.runnable import RUNNABLE_TYPES, lanes_without_runs
 from contests.runs.upkeep import NOT_TAKEN
@@ -22,6 +25,7 @@ from runners.agent.running import RUN_TYPE
 
 LATELY = timedelta(hours=1)
 MOST = 200
+SEVERAL_TEAMS = 2
 LONGEST_REASON = 200
 
 
@@ -32,7 +36,7 @@ def troubles(contest: Activity | None, now: datetime) -> list[Trouble]:
     if contest:
         problems = problems.filter(round__activity=contest)
         runs = runs.filter(lane__runs_of__assignment__round__activity=contest)
-    return [*_without_runs(problems), *_of_runs(runs, contest)]
+    return [*_without_runs(problems), *_of_runs(runs, contest, now)]
 
 
 def _without_runs(problems: QuerySet[Assignment]) -> Iterator[Trouble]:
@@ -44,7 +48,7 @@ def _without_runs(problems: QuerySet[Assignment]) -> Iterator[Trouble]:
         yield Trouble("no runs", "Nobody can run a program.", rest, FixPage.RUNNERS, address, contest)
 
 
-def _of_runs(runs: QuerySet[Job], contest: Activity | None) -> Iterator[Trouble]:
+def _of_runs(runs: QuerySet[Job], contest: Activity | None, now: datetime) -> Iterator[Trouble]:
     # Pausing a problem cancels its runs for the same reason, but sooner.
     waited = Q(state=JobState.CANCELLED, reason=NOT_TAKEN, finished_at__gte=F("created_at") + LIMITS.run_wait)
     ended = list(runs.filter(waited | Q(state=JobState.FAILED)).order_by("-created_at").values_list("state", "reason")[:MOST])
@@ -56,7 +60,19 @@ def _of_runs(runs: QuerySet[Job], contest: Activity | None) -> Iterator[Trouble]
         return Trouble(f"runs {state}", bold, rest, FixPage.JOBS, reverse_lazy("admin:judging_job_changelist", query=listed))
 
     if counts[JobState.CANCELLED]:
-        yield trouble(JobState.CANCELLED, "cancelled", "No runner was free in time. Start another runner.")
+        cancelled = trouble(JobState.CANCELLED, "cancelled", "No runner was free in time. Start another runner.")
+        yield replace(cancelled, red=_hinders_a_contest(runs.filter(waited), now))
     if counts[JobState.FAILED]:
         reason = reworded(next(reason for state, reason in ended if state == JobState.FAILED))
         yield trouble(JobState.FAILED, "failed", f"Check the problem and the runner. The last reason: {reason:.{LONGEST_REASON}}")
+
+
+def _hinders_a_contest(cancelled: QuerySet[Job], now: datetime) -> bool:
+    """Return True if these runs are of several teams of one contest or exam that is running."""
+    runs = Run.objects.filter(submission__in=cancelled.values("submission"))
+    counted = runs.values("team__activity").annotate(teams=Count("team", distinct=True))
+    affected = counted.filter(teams__gte=SEVERAL_TEAMS).values("team__activity")
+    is_timed = ~CAN_WAIT | Q(round__activity__options__feedback=Feedback.EXAM)
+    problems = Assignment.objects.filter(is_timed, round__activity__in=affected)
+    contests = Activity.objects.filter(id__in=problems.values("round__activity"), demo=False)
+    return any(has_started(each, at=now) and not is_over(each, at=now) for each in contests)

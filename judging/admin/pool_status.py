@@ -48,10 +48,12 @@ def pool_status(
     survey: Survey,
     *,
     names_others: bool = True,
+    sent_to: Collection[UUID] = (),
 ) -> PoolStatus:
     """Return the worst state that applies to the work of these lanes in these pools. A pool without lanes is not in use.
 
     Without `names_others`, a shortage without an alert names neither further pools nor a fallback.
+    With `sent_to`, a wait is that of a new job of those lanes.
     """
     concerning = [alert for alert in alerts if not alert.concerns.isdisjoint(lanes)]
     lack = need if lanes and need and need.lacking else None
@@ -68,18 +70,19 @@ def pool_status(
     is_paused = bool(pools) and survey.paused_pools.issuperset(pools)
     if lack and not is_paused:
         named, helped = (lack.pools, [work.lane for work in lack.works]) if names_others else (pools, [])
-        headline, detail = shortage(named, helped, lack, survey)
+        headline, detail = shortage(named, helped, lack, survey, sent_to=sent_to)
         if blocking:
             return PoolStatus(Level.SHORT, "bad", headline, "Some of its jobs also wait for another reason.", need=lack)
         return PoolStatus(Level.SHORT, _tone_of(lack), headline, hindrance or detail, need=lack)
     if is_paused or (lanes and (not own.working or is_short(own, need))):
-        headline, detail = shortage(pools, lanes if names_others else [], None, survey)
+        headline, detail = shortage(pools, lanes if names_others else [], None, survey, sent_to=sent_to)
         level = Level.FINE if is_paused else Level.SHORT
         return PoolStatus(level, "warn" if own.working or is_paused else "bad", headline, hindrance or detail)
 
     tone = "warn" if hindrance or own.counts["away"] or own.counts["unwell"] else "good"
     is_in_use = lanes or own.counts["busy"]
-    return PoolStatus(Level.FINE, tone if is_in_use else "off", _fine(pools, own, survey), hindrance)
+    headline = _fine(pools, own, survey, sent_to)
+    return PoolStatus(Level.FINE, tone if is_in_use else "off", headline, hindrance)
 
 
 def _hindrance(pools: Collection[str], survey: Survey) -> str:
@@ -115,11 +118,11 @@ def own_cause(alert: Alert) -> str:
     return alert.cause.removesuffix(alert.delays).strip()
 
 
-def _fine(pools: Collection[str], own: PoolState, survey: Survey) -> str:
+def _fine(pools: Collection[str], own: PoolState, survey: Survey, sent_to: Collection[UUID]) -> str:
     count = own.counts["busy"] + own.counts["idle"]
     if not count:
         return "A fleet starts a runner when a job comes." if own.working else "No runner takes jobs."
-    runners, wait = many(count, "runner"), wait_in(pools, survey)
+    runners, wait = many(count, "runner"), wait_in(pools, survey, sent_to=sent_to)
     if wait is None:
         return f"{runners}, and the wait is not known."
     estimates = [survey.once(pool_states)[pool].backlog.estimate for pool in pools]

@@ -1,9 +1,10 @@
 """Count each pool's waiting jobs, and estimate the wait of a new one."""
 
 from collections import defaultdict
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.db import connection
@@ -13,6 +14,7 @@ from judging.capacity.queries import JUDGED_CAP, PRIVATE_LANES, runner_groups
 from judging.capacity.runner_states import ready_helpers, working
 from judging.capacity.waits import AWAY, ReadGroups, silence_limits
 from judging.capacity.why_waiting import ABOUT_RUNNERS
+from judging.models import Lane
 from judging.rules.states import Priority
 
 TOO_LONG, BEARABLE, LONG_WAIT = 300, 180, 600
@@ -38,10 +40,11 @@ FROM (SELECT lane_id, count(*) AS jobs, min(created_at) AS since, count(*) FILTE
 GROUP BY p.pool
 """
 # The new job is one of the most urgent lane in which a runner of the pool or its fallback can claim something.
+# Its event is the one with the most waiting jobs, so the other events' jobs all get their turns before it.
 # `confined` gives a second estimate, as in `place_in_queue.waiting`.
 _ESTIMATES = f"""
 WITH served AS MATERIALIZED (
-    SELECT l.id, l.pools, l.external, l.priority, w.needs, w.place, f.fallbacks, causes <> '{{}}' AS is_left
+    SELECT l.id, l.event, l.pools, l.external, l.priority, w.needs, w.place, f.fallbacks, causes <> '{{}}' AS is_left
     FROM judging_lane l, judge_waiting_needs(l.id) w, judge_obstacles(l.id, w.needs, %(silent)s, %(connected)s, {AWAY}) causes,
         LATERAL (SELECT array_agg(pool) AS fallbacks FROM judge_fallbacks_for(l.id, w.needs, %(silent)s, %(connected)s)
             WHERE hindrance = '' AND w.priority <= {Priority.PRACTICE:d}
@@ -57,30 +60,61 @@ SELECT mine.pool, mine.fallbacks, mine.is_left, found.* FROM firsts mine, LATERA
     WITH rivals AS MATERIALIZED (
         SELECT id FROM judging_lane WHERE external = mine.external AND pools && mine.pools AND paused_at IS NULL
             AND (NOT confined OR pools <@ mine.pools)
-    ), {PACE}, heads AS (
-        SELECT j.lane_id, j.created_at, j.attempt, j.submission_id
-        FROM served w JOIN judging_thread t ON t.lane_id = w.id AND t.head_needs = w.needs
-            JOIN judging_job j ON j.id = t.head
-        WHERE w.external = mine.external AND w.pools && mine.pools AND t.claimable AND t.head_priority <= mine.priority
-            AND (NOT confined OR w.pools <@ mine.pools)
-        LIMIT {JUDGED_CAP}
+    ), {PACE}, next AS (
+        -- In the order of the turns, so that the limit never leaves out a whole event.
+        SELECT w.event, t.head_priority AS priority, t.head FROM served w, LATERAL (
+            SELECT o.head_priority, o.head FROM judging_thread o
+            WHERE o.lane_id = w.id AND o.claimable AND o.head_needs BETWEEN w.needs AND w.needs
+                AND o.head_priority <= {Priority.PRACTICE:d}
+            ORDER BY o.head_needs, o.head_priority, o.head_place, o.head LIMIT {JUDGED_CAP}) t
+        WHERE w.external = mine.external AND w.pools && mine.pools AND (NOT confined OR w.pools <@ mine.pools)
+        ORDER BY t.head_priority, row_number() OVER (PARTITION BY t.head_priority, w.event) LIMIT {JUDGED_CAP}
+    ), heads AS (
+        SELECT n.event, n.priority, j.lane_id, j.created_at, j.attempt, j.submission_id
+        FROM next n JOIN judging_job j ON j.id = n.head
     ), teams AS (
-        SELECT least(count(*), CASE WHEN max(h.created_at) - min(h.created_at) < interval '1 minute' THEN {MOST_OF_A_BURST} END) AS jobs
+        SELECT h.event, h.priority, min(h.created_at) FILTER (WHERE h.attempt = 1) AS since,
+            least(count(*), CASE WHEN max(h.created_at) - min(h.created_at) < interval '1 minute' THEN {MOST_OF_A_BURST} END) AS jobs
         FROM heads h JOIN judging_submission s ON s.id = h.submission_id
-        GROUP BY coalesce(CASE WHEN h.attempt = 1 THEN s.author END, s.id)
+        GROUP BY h.event, h.priority, coalesce(CASE WHEN h.attempt = 1 THEN s.author END, s.id)
+    ), shares AS (
+        SELECT event, priority, {_OF_TEAMS} AS jobs, coalesce(extract(epoch FROM %(now)s - min(since)), 0)::float AS waited
+        FROM teams GROUP BY event, priority
     ), arrivals AS (
         SELECT count(*) AS jobs FROM judging_job j
         WHERE created_at > %(now)s - %(within)s AND attempt = 1
             AND priority <= mine.priority AND (lane_id IN (SELECT id FROM rivals)) IS TRUE
+            AND lane_id NOT IN ({PRIVATE_LANES})
         GROUP BY (SELECT coalesce(s.author, s.id) FROM judging_submission s WHERE s.id = j.submission_id)
     )
     SELECT pace.runners, pace.took, pace.verdicts,
-        (SELECT {_OF_TEAMS} FROM teams) AS ahead,
+        (SELECT coalesce(sum(jobs), 0)::int FROM shares WHERE priority <= mine.priority) AS ahead,
         (SELECT {_OF_TEAMS} FROM arrivals) AS arrivals,
-        (SELECT coalesce(extract(epoch FROM %(now)s - min(created_at)), 0)::float FROM heads WHERE attempt = 1) AS waited,
-        ARRAY(SELECT DISTINCT lane_id FROM heads WHERE attempt = 1) AS lanes
+        (SELECT coalesce(max(waited), 0) FROM shares WHERE priority <= mine.priority) AS waited,
+        ARRAY(SELECT DISTINCT lane_id FROM heads WHERE attempt = 1 AND priority <= mine.priority) AS lanes,
+        ARRAY(SELECT json_build_array(event, priority, jobs, waited) FROM shares) AS shares
     FROM pace) found
 """
+
+
+class Turn(NamedTuple):
+    """An event in the circle of one priority."""
+
+    event: UUID
+    priority: int
+
+
+class Share(NamedTuple):
+    """How many jobs wait for one turn, and the seconds that the oldest submission has waited."""
+
+    jobs: int = 0
+    waited: float = 0
+
+
+def turns_of(lanes: Collection[UUID | str]) -> dict[UUID, Turn]:
+    """Return the turn that a new submission to each of these lanes would wait for."""
+    rows = Lane.objects.filter(id__in=lanes).values_list("id", "event", "priority")
+    return {lane: Turn(event, min(priority, Priority.PRACTICE)) for lane, event, priority in rows}
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,7 +123,7 @@ class Estimate:
 
     `runners` work off the jobs `ahead` of it. The latest `verdicts` each `took` this many seconds.
     Submissions of the `lanes` wait for their first verdict, and the oldest has `waited` this many
-    seconds.
+    seconds. These numbers are those of the event that waits longest. `shares` has all events.
     """
 
     runners: float
@@ -99,7 +133,20 @@ class Estimate:
     arrivals: int
     waited: float
     lanes: list[UUID]
+    shares: Mapping[Turn, Share] = field(default_factory=dict)
     least_wait: int = 0
+
+    def for_turn(self, turn: Turn) -> "Estimate":
+        """Return the estimate for a new job of one event."""
+        own = self.shares.get(turn, Share())
+        ahead = 0
+        for other, share in self.shares.items():
+            if other.priority < turn.priority:
+                ahead += share.jobs
+            elif other.priority == turn.priority:
+                # An event gets one turn for each own job that waits, and one for the new job.
+                ahead += min(share.jobs, own.jobs + 1)
+        return replace(self, ahead=ahead, waited=own.waited)
 
     @property
     def wait(self) -> float:
@@ -115,11 +162,15 @@ class Estimate:
         spare = self.runners + more_runners - self.load
         return self.ahead * self.took / spare if spare > 0 else None
 
+    def is_slow(self, *, was_behind: bool) -> bool:
+        """Return True if a new job would wait too long, or an old one has."""
+        return self.wait > (BEARABLE if was_behind else TOO_LONG) or self.waited > LONG_WAIT
+
     def is_behind(self, *, was_behind: bool) -> bool:
         if not self.lanes:
             return False
         if was_behind:
-            return self.wait > BEARABLE or self.waited > LONG_WAIT
+            return self.is_slow(was_behind=True)
         # A contest's first verdicts can be unusually slow ones.
         patience = SHORT_BURST if self.verdicts >= FEWEST_VERDICTS else BEARABLE
         return self.wait > TOO_LONG and self.waited > patience
@@ -146,8 +197,8 @@ def backlogs(now: datetime, read_groups: ReadGroups = runner_groups) -> dict[str
         if found:
             times: dict[str, Any] = {"now": now, "within": ARRIVALS_WITHIN, "about_runners": list(map(str, ABOUT_RUNNERS))}
             cursor.execute(_ESTIMATES, times | silence_limits())
-            for pool, fallbacks, is_left, *numbers in cursor.fetchall():
-                estimate = Estimate(*numbers)
+            for pool, fallbacks, is_left, *numbers, shares in cursor.fetchall():
+                estimate = replace(Estimate(*numbers), shares=_by_turn(shares))
                 if is_left or (fallbacks and estimate.runners and estimate.wait > FALLBACK_AFTER):
                     estimate = _with_fallbacks(estimate, fallbacks, read_groups)
                 backlog = found[pool]
@@ -155,6 +206,10 @@ def backlogs(now: datetime, read_groups: ReadGroups = runner_groups) -> dict[str
                 if not estimate.ahead or (estimate.runners and estimate.took):
                     backlog.estimate = max(estimate, backlog.estimate or estimate, key=lambda each: each.wait)
     return found
+
+
+def _by_turn(shares: list[Any]) -> dict[Turn, Share]:
+    return {Turn(UUID(event), priority): Share(*share) for event, priority, *share in shares}
 
 
 def _with_fallbacks(estimate: Estimate, fallbacks: list[str], read_groups: ReadGroups) -> Estimate:

@@ -50,32 +50,51 @@ held AS (
 
 # What competes for the same runners: lanes that have a pool in common. Of each thread only its next job is counted, which the
 # index of claims has in order. While the whole line stands still, the jobs with the same obstacles will go first.
+#
+# Each other event can get a turn before this job, and one before each earlier job of its own event.
+# pick.sql explains the BETWEEN.
+_CAN_GO = "t.claimable AND t.lane_id IN (SELECT id FROM rivals) AND (t.lane_id, t.head_needs) NOT IN (SELECT lane, needs FROM blocked)"
 _PLACE = f"""
 WITH own AS MATERIALIZED (
-    SELECT judge_obstacles_of(%(job)s, %(silent)s, %(connected)s) AS causes
+    SELECT judge_obstacles_of(%(job)s, %(silent)s, %(connected)s) AS causes, judge_turn_of(l.problem_type, l.event) AS turn
+    FROM judging_lane l WHERE l.id = %(lane)s
 ), rivals AS MATERIALIZED (
-    SELECT o.id, o.active, NOT o.pools <@ mine.pools AS has_other_pools FROM judging_lane o, judging_lane mine
+    SELECT o.id, o.active, judge_turn_of(o.problem_type, o.event) AS turn, NOT o.pools <@ mine.pools AS has_other_pools
+    FROM judging_lane o, judging_lane mine
     WHERE mine.id = %(lane)s AND o.external = mine.external AND o.pools && mine.pools AND (o.paused_at IS NULL OR o.id = mine.id)
         AND (NOT %(confined)s OR o.pools <@ mine.pools)
 ), earlier AS MATERIALIZED (
-    SELECT r.id AS lane, w.needs FROM rivals r, judge_waiting_needs(r.id) w
-    WHERE r.active AND (w.priority, w.place) < (%(priority)s, %(place)s)
+    SELECT r.id AS lane, r.turn, w.needs FROM own, rivals r, judge_waiting_needs(r.id) w
+    WHERE r.active AND (w.priority < %(priority)s OR w.priority = %(priority)s AND (r.turn <> own.turn OR w.place < %(place)s))
 ), blocked AS MATERIALIZED (
     SELECT e.lane, e.needs FROM earlier e, own WHERE NOT judge_obstacles(e.lane, e.needs, %(silent)s, %(connected)s) <@ own.causes
-), ahead AS (
-    SELECT count(*) AS jobs FROM (
-        SELECT 1 FROM judging_thread t WHERE t.claimable AND (t.head_priority, t.head_place) < (%(priority)s, %(place)s)
-            AND t.lane_id IN (SELECT id FROM rivals) AND (t.lane_id, t.head_needs) NOT IN (SELECT lane, needs FROM blocked)
-        LIMIT {MOST_AHEAD}) t
+), more_urgent AS (
+    SELECT FROM judging_thread t WHERE {_CAN_GO} AND t.head_priority < %(priority)s LIMIT {MOST_AHEAD}
+), of_own_event AS (
+    SELECT FROM judging_thread t
+    WHERE {_CAN_GO} AND t.head_priority = %(priority)s AND t.head_turn = (SELECT turn FROM own) AND t.head_place < %(place)s
+    LIMIT {MOST_AHEAD}
+), of_other_events AS (
+    SELECT FROM (SELECT DISTINCT e.turn FROM earlier e, own WHERE e.turn <> own.turn) other, LATERAL (
+        SELECT FROM judging_thread t
+        WHERE {_CAN_GO} AND t.head_priority = %(priority)s AND t.head_turn BETWEEN other.turn AND other.turn
+        ORDER BY t.head_turn, t.head_place LIMIT (SELECT count(*) + 1 FROM of_own_event)) turns
+    LIMIT {MOST_AHEAD}
 ), {PACE}
-SELECT own.causes, ahead.jobs, pace.runners, pace.took, (SELECT bool_or(has_other_pools) FROM rivals) FROM own, ahead, pace
+SELECT own.causes,
+    least((SELECT count(*) FROM more_urgent) + (SELECT count(*) FROM of_own_event), {MOST_AHEAD}),
+    (SELECT count(*) FROM of_other_events),
+    pace.runners, pace.took, (SELECT bool_or(has_other_pools) FROM rivals)
+FROM own, pace
 """
 _OBSTACLES = "SELECT job, judge_obstacles_of(job, %(silent)s, %(connected)s) FROM unnest(%(jobs)s::uuid[]) job"
 
 
 @dataclass(frozen=True, slots=True)
 class Waiting:
-    """A job's place in the queue, where 1 is judged next, and the seconds until its verdict.
+    """A job's place in line, where 1 is its event's next, and the seconds until its verdict.
+
+    The place also counts all more urgent jobs. The seconds also allow for other events' turns.
 
     With an `obstacle`, no runner can claim the job now, and there is no estimate. If claims skip
     the job, it has no place either. A job that only a fallback will take has none of the three.
@@ -100,13 +119,13 @@ def _among_rivals(job: Job, *, confined: bool) -> tuple[Waiting, bool]:
     values: dict[str, Any] = {"job": job.id, "lane": job.lane_id, "priority": job.priority, "place": job.place}
     with connection.cursor() as cursor:
         cursor.execute(_PLACE, {**values, **silence_limits(), "confined": confined})
-        causes, ahead, runners, took, has_other_pools = cursor.fetchone()
+        causes, ahead, of_other_events, runners, took, has_other_pools = cursor.fetchone()
     if causes and _left_to_fallback({job.id: causes}):
         return Waiting(None, None), has_other_pools
     if causes:
         place = ahead + 1 if STEPPED_OVER.isdisjoint(causes) else None
         return Waiting(place, None, Obstacle(causes[0])), has_other_pools
-    rounds = 1 + ahead / runners if runners else 0
+    rounds = 1 + (ahead + of_other_events) / runners if runners else 0
     return Waiting(ahead + 1, math.ceil(rounds * took) if rounds and took else None), has_other_pools
 
 

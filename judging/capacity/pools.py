@@ -1,10 +1,12 @@
 """Each pool with its runners and its backlog. Health, Pools, the API and the metrics all show these."""
 
 from collections import Counter, defaultdict
+from collections.abc import Collection
 from dataclasses import dataclass, field
 from functools import cached_property
+from uuid import UUID
 
-from judging.capacity.backlogs import FALLBACK_AFTER, Backlog
+from judging.capacity.backlogs import FALLBACK_AFTER, Backlog, turns_of
 from judging.capacity.fallback_pools import fallback_takes
 from judging.capacity.queries import RunnerGroup
 from judging.capacity.runner_states import ABSENT, STATUSES, present, status_of, still_judges
@@ -81,6 +83,14 @@ class PoolState:
             return FALLBACK_AFTER
         is_served = self.counts["idle"] or self.counts["busy"]
         return 0 if is_served and not self.is_paused else None
+
+    def wait_of(self, lanes: Collection[UUID]) -> int | None:
+        """Return the longest `wait` of a new job of these lanes. Without lanes, it is the pool's."""
+        estimate = self.backlog.estimate
+        if not lanes or not estimate or not estimate.runners or self.wait is None:
+            return self.wait
+        waits = [estimate.for_turn(turn).wait for turn in set(turns_of(lanes).values())]
+        return round(max(waits, default=estimate.wait))
 
 
 def pool_states(survey: Survey) -> dict[str, PoolState]:

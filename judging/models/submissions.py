@@ -1,5 +1,7 @@
 """Submissions, and the lanes and threads in which their jobs wait."""
 
+from uuid import UUID
+
 from django.contrib.postgres.fields import ArrayField
 from django.db import models
 from django.db.models import Q
@@ -11,6 +13,11 @@ from runners.agent.running import RUN_TYPE
 from runners.keys import new_id
 
 PRIORITIES = [(member.value, member.name.lower()) for member in Priority]
+
+NO_EVENT = UUID(int=0)
+"""The event of all lanes that belong to none, such as those of the jury's trials."""
+RUNS_TURN = UUID(int=2**128 - 1)
+"""The one turn that the runs of all events share (judging/sql/queue/turn_of.sql)."""
 
 PRIVATE_WORK = {RUN_TYPE: "run"}
 """The types of work that count for nothing and that only their senders read, each with its name. Operators' lists leave them out."""
@@ -35,6 +42,9 @@ class Lane(models.Model):
     `version` pins the version that rejudges use, and None means the newest. `is_trial` marks a
     trial run, which runners without a sandbox may judge.
 
+    Lanes with the same `event` belong together, and events take turns at the runners. A lane's
+    event never changes.
+
     `active` says that the lane may have claimable work. It is set when work arrives, and the reaper
     clears it. If the lane was locked when work arrived, the reaper's next run sets it.
     """
@@ -49,6 +59,7 @@ class Lane(models.Model):
     """Of the ledger's digest of a judge's own settings. Only a trigger writes it (judging/sql/records/salt_configuration.sql)."""
     version = models.ForeignKey(ProblemVersion, on_delete=models.PROTECT, null=True, blank=True, related_name="+")
     priority = models.PositiveSmallIntegerField(choices=PRIORITIES, default=Priority.CONTEST)
+    event = models.UUIDField(default=NO_EVENT, db_default=NO_EVENT, editable=False)
     paused_at = models.DateTimeField(null=True, blank=True, editable=False)
     paused_reason = models.CharField(max_length=500, blank=True, default="", editable=False)
     hold = models.CharField(max_length=8, choices=Hold, blank=True, default="", db_default="", editable=False)
@@ -62,7 +73,10 @@ class Lane(models.Model):
         constraints = [
             models.CheckConstraint(name="lane_has_pools", condition=Q(pools__len__gt=0)),
         ]
-        indexes = [models.Index(name="lane_active", fields=["problem_type"], condition=Q(active=True))]
+        indexes = [
+            models.Index(name="lane_active", fields=["problem_type"], condition=Q(active=True)),
+            models.Index(name="lane_active_of_event", fields=["event"], condition=Q(active=True)),
+        ]
 
     def __str__(self) -> str:
         return f"queue of {self.problem_type} in {', '.join(self.pools)}"
@@ -81,7 +95,8 @@ class Thread(models.Model):
 
     `head` is the next waiting job. The other `head_` columns copy what a claim needs to know about
     that job, so that a claim can choose from this table alone. `claimable` says that a job waits
-    and none runs. write.sql keeps these columns, and keep_needs.sql keeps `head_needs`.
+    and none runs. write.sql keeps these columns, and keep_needs.sql keeps `head_needs` and
+    `head_turn`.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -96,6 +111,7 @@ class Thread(models.Model):
     head_created_at = models.DateTimeField(null=True, editable=False)
     head_place = models.BigIntegerField(null=True, editable=False)
     head_needs = models.TextField(default="", db_default="", db_collation="C", editable=False)
+    head_turn = models.UUIDField(default=NO_EVENT, db_default=NO_EVENT, editable=False)
     running = models.UUIDField(null=True, editable=False)
     claimable = models.BooleanField(default=False, editable=False)
 
@@ -107,6 +123,11 @@ class Thread(models.Model):
             models.Index(
                 name="thread_claim_order",
                 fields=["head_priority", "head_place", "head"],
+                condition=Q(claimable=True),
+            ),
+            models.Index(
+                name="thread_turn_order",
+                fields=["head_priority", "head_turn", "head_place", "head"],
                 condition=Q(claimable=True),
             ),
             models.Index(

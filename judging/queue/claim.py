@@ -94,6 +94,7 @@ class Pick(NamedTuple):
     config: str
     is_fallback: bool
     fleet: UUID | None
+    turns: str | None
     problem_type: str
     package: UUID | None
     package_sha256: str
@@ -113,6 +114,7 @@ LEFT JOIN LATERAL (
 ) documents ON true
 ORDER BY locked.job_id = pick.job DESC
 """
+_KEEP_TURNS = "UPDATE runners_runner SET turns = %s::jsonb WHERE id = %s"
 
 
 def claim(runner: UUID, *, lease_seconds: float | None = None) -> ClaimedJob | Nothing:
@@ -184,6 +186,8 @@ def _lease_or_clear(locked: LockedThread, pick: Pick, runner: UUID, terms: Terms
         channel=terms.channel,
         fallback=Fallback(pick.fleet) if pick.is_fallback else None,
     )
+    if pick.turns is not None:
+        locked.also_run(_KEEP_TURNS, [pick.turns, runner])
     return ClaimedJob(
         row=row,
         problem_type=pick.problem_type,

@@ -60,12 +60,13 @@ class PostgresStore:
     def now(self) -> float:
         return self.clock.now().timestamp()
 
-    def lane(self, *, problem_type="standard-io@1", external=False, pools=("default",), priority=1, cap=CAP, timeout=3600) -> UUID:
+    def lane(self, *, problem_type="standard-io@1", external=False, pools=("default",), priority=1, cap=CAP, timeout=3600, event=0) -> UUID:
         slug = f"problem-{next(self.names)}"
         own = {"problem_type": problem_type, "external": external, "max_deliveries": cap, "timeout_seconds": timeout}
         problem = ProblemFactory(slug=slug, title=slug, **own)
         version = ProblemVersionFactory(problem=problem)
-        lane = LaneFactory(problem=problem, problem_type=problem_type, external=external, pools=list(pools), priority=priority)
+        routing = {"pools": list(pools), "priority": priority, "event": UUID(int=event)}
+        lane = LaneFactory(problem=problem, problem_type=problem_type, external=external, **routing)
         self.versions[lane.id] = version.id
         return lane.id
 

@@ -58,7 +58,15 @@ def forecast_panel(request: HttpRequest, forecast: Forecast, alerts: Sequence[Al
     told = {pool for alert in alerts for pool in alert.pools & pools}
     is_of_site = limit_in(request) is None
     lanes = [work.lane for work in works]
-    status = pool_status(told.union(weakest.work.pools), lanes, shown, alerts, survey, names_others=is_of_site)
+    status = pool_status(
+        told.union(weakest.work.pools),
+        lanes,
+        shown,
+        alerts,
+        survey,
+        names_others=is_of_site,
+        sent_to=lanes,
+    )
     rows = list(Pool.objects.filter(name__in=pools).select_related("fallback"))
     panel: dict[str, Any] = {
         "unit": need.unit,

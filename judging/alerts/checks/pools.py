@@ -12,7 +12,7 @@ from django.db import connection
 from django.db.models import Q, QuerySet, Sum
 
 from judging.alerts.kinds import Alert, FixPage, Kind, Level, Scope
-from judging.capacity.backlogs import ARRIVALS_WITHIN, BEARABLE, LONG_WAIT, TOO_LONG, Backlog, Estimate
+from judging.capacity.backlogs import ARRIVALS_WITHIN, BEARABLE, LONG_WAIT, TOO_LONG, Backlog, Estimate, turns_of
 from judging.capacity.fallback_pools import helps_with
 from judging.capacity.fallbacks import fallback_words
 from judging.capacity.machines import LATELY
@@ -91,9 +91,12 @@ def own_runners(pools: Collection[str], survey: Survey) -> PoolState:
     return PoolState([group for group in present(survey.groups) if not group.open_pools.isdisjoint(pools)])
 
 
-def wait_in(pools: Collection[str], survey: Survey) -> int | None:
-    """Return the seconds that a new job of these pools would wait, or None if that is unknown."""
-    waits = [survey.once(pool_states)[pool].wait for pool in pools]
+def wait_in(pools: Collection[str], survey: Survey, *, sent_to: Collection[UUID] = ()) -> int | None:
+    """Return the seconds that a new job of these pools would wait, or None if that is unknown.
+
+    The job is one of the lanes `sent_to`, or else of the event that waits longest.
+    """
+    waits = [survey.once(pool_states)[pool].wait_of(sent_to) for pool in pools]
     return min((wait for wait in waits if wait is not None), default=None)
 
 
@@ -116,7 +119,14 @@ def misses_runners(pools: Collection[str], survey: Survey) -> bool:
     return is_short(own, need) and lately.exists()
 
 
-def shortage(pools: Collection[str], lanes: Collection[UUID | str], need: Need | None, survey: Survey) -> tuple[str, str]:
+def shortage(
+    pools: Collection[str],
+    lanes: Collection[UUID | str],
+    need: Need | None,
+    survey: Survey,
+    *,
+    sent_to: Collection[UUID] = (),
+) -> tuple[str, str]:
     """Return a sentence about pools that are short of runners, and one about these lanes' wait."""
     own, names = own_runners(pools, survey), listed(sorted(pools))
     headline = f"The pool {names} has too few runners" if len(pools) == 1 else f"The pools {names} have too few runners"
@@ -129,7 +139,7 @@ def shortage(pools: Collection[str], lanes: Collection[UUID | str], need: Need |
     elif need and need.lacking:
         headline += f": {'it' if len(pools) == 1 else 'their work'} {need.words}"
 
-    wait, helps = wait_in(pools, survey), helps_with(lanes, survey)
+    wait, helps = wait_in(pools, survey, sent_to=sent_to), helps_with(lanes, survey)
     if wait is None:
         return f"{headline}.", fallback_words(helps)
     does = f"{'keeps up' if wait <= BEARABLE else 'helps'}: a new job waits about {roughly(wait)}"
@@ -159,7 +169,8 @@ def too_few_alerts(helped: Sequence[Alert], others: Sequence[Alert], survey: Sur
         )
     for alert in found.values():
         need = survey.once(present_needs).of_pool(min(alert.pools))
-        headline, cause = shortage(alert.pools, alert.concerns, need, survey)
+        urgent = [work.lane for work in survey.expected if work.is_urgent and work.lane in alert.concerns]
+        headline, cause = shortage(alert.pools, alert.concerns, need, survey, sent_to=urgent)
         yield replace(alert, headline=headline, cause=cause)
 
 
@@ -211,14 +222,16 @@ def behind_alerts(survey: Survey) -> Iterator[Alert]:
     works = {work.lane: work for work in survey.expected}
     for pool, backlog in survey.backlogs.items():
         estimate = backlog.estimate
-        if not estimate or not estimate.is_behind(was_behind=BEHIND.key(pool) in survey.incidents):
+        was_behind = BEHIND.key(pool) in survey.incidents
+        if not estimate or not estimate.is_behind(was_behind=was_behind):
             continue
-        waiting = [works[lane] for lane in estimate.lanes if lane in works]
+        # A contest that has only this pool can be concerned before it has sent anything.
+        confined = [work.lane for work in survey.expected if work.pools == (pool,)]
+        slow = _slow_lanes([*estimate.lanes, *confined], estimate, was_behind=was_behind)
+        delayed = slow.intersection(estimate.lanes)
+        waiting = [works[lane] for lane in delayed if lane in works]
         titles = listed(sorted(work.title for work in waiting), most=2)
         delays = f"That delays {titles}." if titles else ""
-        is_red = not survey.patient_lanes.issuperset(estimate.lanes)
-        # The next submission of any contest that has only this pool would wait as long.
-        confined = [work.lane for work in survey.expected if is_red and work.pools == (pool,)]
         gets = 60 * estimate.arrivals / ARRIVALS_WITHIN.seconds
         finishes = 60 * estimate.runners / estimate.took
         alert = Alert(
@@ -228,11 +241,19 @@ def behind_alerts(survey: Survey) -> Iterator[Alert]:
             scope=Scope(pools=frozenset([pool])),
             cause=delays,
             delays=delays,
-            red=is_red,
-            concerns=frozenset([*estimate.lanes, *confined]),
+            red=not survey.patient_lanes.issuperset(delayed),
+            concerns=slow,
             pools=frozenset([pool]),
         )
         yield _with_remedy(alert, pool, estimate, survey)
+
+
+def _slow_lanes(lanes: list[UUID], estimate: Estimate, *, was_behind: bool) -> frozenset[UUID]:
+    """Return the lanes whose own events wait too long. The others overtake the backlog."""
+    turns = turns_of(lanes)
+    estimates = {turn: estimate.for_turn(turn) for turn in set(turns.values())}
+    slow = {turn for turn, own in estimates.items() if own.is_slow(was_behind=was_behind)}
+    return frozenset(lane for lane, turn in turns.items() if turn in slow)
 
 
 def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) -> Alert:

@@ -251,12 +251,11 @@ def _with_shortage(alerts: Sequence[Alert], short: Alert) -> list[Alert]:
         if alert.level is not Level.BEHIND or alert.pools.isdisjoint(short.pools):
             merged.append(alert)
             continue
-        # Only an alert about a whole pool may be shown to the pool's other contests.
-        concerns = alert.concerns | short.concerns if alert.kind is BEHIND else alert.concerns
-        left -= concerns
+        # A contest that overtakes the backlog is told only of the shortage.
+        left -= alert.concerns
         cause, remedy = f"{short.headline} {alert.cause}".strip(), f"{short.remedy} {alert.remedy}"
         is_red = alert.red or short.obstacle is not Obstacle.POOL_PAUSED
-        merged.append(replace(alert, red=is_red, cause=cause, remedy=remedy, concerns=concerns, obstacle=short.obstacle))
+        merged.append(replace(alert, red=is_red, cause=cause, remedy=remedy, obstacle=short.obstacle))
     return [*merged, replace(short, concerns=left)] if left else merged
 
 

@@ -5,7 +5,7 @@
 -- caller checks maintenance, and that the runner is approved and not paused. A lane without such a
 -- job costs one step in an index, however many rejudges wait in it.
 CREATE OR REPLACE FUNCTION judge_fallback_jobs(p_runner uuid, p_most integer, p_last_class integer DEFAULT 2, p_but uuid[] DEFAULT '{}')
-RETURNS TABLE (thread uuid, n bigint, job uuid, priority smallint, place bigint, lane_id uuid, needs text, config text)
+RETURNS TABLE (thread uuid, n bigint, job uuid, priority smallint, place bigint, lane_id uuid, needs text, config text, event uuid)
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     moment timestamptz := judge_now();
@@ -13,7 +13,7 @@ DECLARE
     heap record;
 BEGIN
     FOR lane IN
-        SELECT l.id, l.problem_type, l.config, l.hold FROM judging_lane l
+        SELECT l.id, l.problem_type, l.config, l.hold, l.event FROM judging_lane l
         WHERE l.active AND l.paused_at IS NULL
             AND l.pools && ARRAY(SELECT p.name FROM runners_pool p JOIN runners_pool f ON f.id = p.fallback_id
                 WHERE judge_shares_pool(ARRAY[f.name], (SELECT u.tags FROM runners_runner u WHERE u.id = p_runner)))
@@ -25,7 +25,7 @@ BEGIN
             WHERE w.priority <= p_last_class AND NOT judge_is_held(lane.hold, w.needs)
         LOOP
             -- pick.sql explains the BETWEEN.
-            RETURN QUERY SELECT t.id, t.n, t.head, t.head_priority, t.head_place, lane.id, t.head_needs, lane.config
+            RETURN QUERY SELECT t.id, t.n, t.head, t.head_priority, t.head_place, lane.id, t.head_needs, lane.config, lane.event
                 FROM judging_thread t, LATERAL (SELECT o.fence, o.cap FROM judging_job o WHERE o.id = t.head OFFSET 0) j
                 WHERE t.lane_id = lane.id AND t.claimable AND t.head_needs BETWEEN heap.needs AND heap.needs
                     AND t.head_priority <= p_last_class AND NOT judge_is_recent(t.head_created_at, '1 minute', moment)

@@ -10,6 +10,10 @@
 --   shut        the site is in maintenance, or the runner is external and external judging is off
 --   unapproved  the runner is not approved, or does not exist
 --
+-- The highest priority goes first. Within it, events take turns, and an event's jobs go by their places (place.sql).
+-- The runs of all events share one turn, within which events take turns again. Each runner goes round by itself, so
+-- claims share no row: `turns` is the runner's new Runner.turns, or NULL if that stays as it is.
+--
 -- To add a condition on which jobs a runner may take, edit may_take.sql.
 --
 -- A runner that was seen within p_seen counts as connected. A runner that gives way (give_way.py) gets no job
@@ -22,7 +26,7 @@ CREATE OR REPLACE FUNCTION judge_pick(
     p_seen interval DEFAULT '2 minutes',
     p_last_class integer DEFAULT NULL,
     p_passed_over uuid[] DEFAULT '{}')
-RETURNS TABLE (answer text, thread uuid, job uuid, config text, is_fallback boolean, fleet uuid)
+RETURNS TABLE (answer text, thread uuid, job uuid, config text, is_fallback boolean, fleet uuid, turns jsonb)
 LANGUAGE plpgsql VOLATILE SET enable_seqscan = off SET jit = off AS $$
 DECLARE
     -- This is the default of the limit `silent_after`.
@@ -32,6 +36,7 @@ DECLARE
     has_fallbacks boolean;
     skipped_jobs uuid[] := p_passed_over;
     held_back text[] := '{}';
+    due record;
     candidate record;
     picked record;
     helped record;
@@ -72,54 +77,69 @@ BEGIN
         END IF;
     END IF;
 
-    -- Step 3. Try the first 16 threads of the whole queue. This is a shortcut for step 4, and is almost always enough.
+    -- Step 3. Try the first 16 threads of the event whose turn it is. This is a shortcut for step 4, and is
+    -- almost always enough.
     --
     -- The lane is checked before the thread is locked, so a claim never locks the work of other runners.
     -- OFFSET 0 stops the planner from joining all lanes.
-    SELECT t.id, t.head, t.head_priority, l.config INTO picked
+    due := judge_next_event(runner);
+    SELECT t.id, t.head, t.head_priority, t.head_turn, l.event, l.config INTO picked
         FROM (
             SELECT o.id, o.lane_id FROM judging_thread o
-            WHERE o.claimable
-            ORDER BY o.head_priority, o.head_place, o.head LIMIT 16) c,
+            WHERE o.claimable AND o.head_priority = due.priority
+                -- With = in place of BETWEEN, the planner may choose an index that ignores this column.
+                AND o.head_turn BETWEEN due.event AND due.event
+            ORDER BY o.head_turn, o.head_place, o.head LIMIT 16) c,
         LATERAL (
             SELECT n.* FROM judging_lane n
             WHERE n.id = c.lane_id AND judge_may_serve(runner, n) OFFSET 0) l,
         LATERAL (
-            SELECT f.id, f.head, f.head_priority FROM judging_thread f
+            SELECT f.id, f.head, f.head_priority, f.head_turn FROM judging_thread f
             WHERE f.id = c.id AND f.lane_id = l.id AND f.claimable
                 AND f.head <> ALL (skipped_jobs)
                 AND judge_may_take(runner, l, f.head_needs)
             FOR NO KEY UPDATE SKIP LOCKED) t
         WHERE held_back = '{}' LIMIT 1;
 
-    -- Step 4. Otherwise, search each active lane that the runner serves.
+    -- Step 4. Otherwise, search each active lane that the runner serves. The last ORDER BY is the whole order.
     --
     -- Jobs with equal needs (needs.sql) fit the same runners. So the recursive query reads only the first thread
     -- for each value of the needs, and a long queue of jobs that this runner cannot take costs nothing.
     IF picked.id IS NULL THEN
         FOR candidate IN
-            SELECT l.id AS lane_id, l.config, h.head_needs AS needs FROM judging_lane l, LATERAL (
-                WITH RECURSIVE firsts AS (
-                    (SELECT o.head_needs, o.head_priority, o.head_place, o.head FROM judging_thread o
-                        WHERE o.lane_id = l.id AND o.claimable AND o.head <> ALL (skipped_jobs)
-                        ORDER BY o.head_needs, o.head_priority, o.head_place, o.head LIMIT 1)
-                    UNION ALL
-                    SELECT following.* FROM firsts, LATERAL (
-                        SELECT o.head_needs, o.head_priority, o.head_place, o.head FROM judging_thread o
-                        WHERE o.lane_id = l.id AND o.claimable AND o.head <> ALL (skipped_jobs)
-                            AND o.head_needs > firsts.head_needs
-                        ORDER BY o.head_needs, o.head_priority, o.head_place, o.head LIMIT 1) following)
-                SELECT * FROM firsts) h
-            WHERE l.active AND judge_may_serve(runner, l) AND judge_may_take(runner, l, h.head_needs)
-            ORDER BY h.head_priority, h.head_place, h.head
+            WITH takeable AS (
+                SELECT l.id AS lane_id, l.config, l.event, judge_turn_of(l.problem_type, l.event) AS turn,
+                    l.problem_type = 'run@1' AS is_run, h.head_needs AS needs, h.head_priority AS priority,
+                    h.head_place AS place, h.head
+                FROM judging_lane l, LATERAL (
+                    WITH RECURSIVE firsts AS (
+                        (SELECT o.head_needs, o.head_priority, o.head_place, o.head FROM judging_thread o
+                            WHERE o.lane_id = l.id AND o.claimable AND o.head <> ALL (skipped_jobs)
+                            ORDER BY o.head_needs, o.head_priority, o.head_place, o.head LIMIT 1)
+                        UNION ALL
+                        SELECT following.* FROM firsts, LATERAL (
+                            SELECT o.head_needs, o.head_priority, o.head_place, o.head FROM judging_thread o
+                            WHERE o.lane_id = l.id AND o.claimable AND o.head <> ALL (skipped_jobs)
+                                AND o.head_needs > firsts.head_needs
+                            ORDER BY o.head_needs, o.head_priority, o.head_place, o.head LIMIT 1) following)
+                    SELECT * FROM firsts) h
+                WHERE l.active AND judge_may_serve(runner, l) AND judge_may_take(runner, l, h.head_needs)
+                    -- The needs begin with the id of the problem's version.
+                    AND (left(h.head_needs, 36) <> ALL (held_back)
+                        OR NOT judge_has_stand_in(p_runner, l.id, h.head_needs, p_seen)))
+            SELECT w.lane_id, w.config, w.needs FROM takeable w
+            ORDER BY
+                w.priority,
+                -- A run waits while its event has a submission for this runner.
+                w.is_run AND bool_or(NOT w.is_run) OVER (PARTITION BY w.priority, w.event),
+                judge_circle_order(runner, w.priority::text, w.turn),
+                judge_circle_order(runner, w.priority::text || ' runs', w.event),
+                w.place,
+                w.head
         LOOP
-            -- The needs begin with the id of the problem's version.
-            CONTINUE WHEN left(candidate.needs, 36) = ANY (held_back)
-                AND judge_has_stand_in(p_runner, candidate.lane_id, candidate.needs, p_seen);
-            SELECT t.id, t.head, t.head_priority, l.config INTO picked
+            SELECT t.id, t.head, t.head_priority, t.head_turn, l.event, l.config INTO picked
                 FROM judging_thread t JOIN judging_lane l ON l.id = t.lane_id
                 WHERE t.lane_id = candidate.lane_id AND t.claimable AND t.head <> ALL (skipped_jobs)
-                    -- With = in place of BETWEEN, the planner may choose an index that ignores the needs.
                     AND t.head_needs BETWEEN candidate.needs AND candidate.needs
                     -- If the configuration has just changed, the runner may no longer fit it.
                     AND l.config = candidate.config
@@ -138,12 +158,12 @@ BEGIN
     IF has_fallbacks AND picked.head_priority IS DISTINCT FROM 0 THEN
         FOR candidate IN
             SELECT * FROM judge_fallback_jobs(p_runner, 4, least(picked.head_priority - 1, 2), skipped_jobs) o
-            ORDER BY o.priority, o.place, o.job
+            ORDER BY o.priority, judge_circle_order(runner, o.priority::text || ' fallback', o.event), o.place, o.job
         LOOP
             CONTINUE WHEN left(candidate.needs, 36) = ANY (held_back)
                 AND judge_has_stand_in(p_runner, candidate.lane_id, candidate.needs, p_seen);
             -- `n` counts the thread's ledger records. If it is unchanged, so is the job.
-            SELECT t.id, t.head, t.head_priority, l.config INTO helped
+            SELECT t.id, t.head, t.head_priority, t.head_turn, l.event, l.config INTO helped
                 FROM judging_thread t JOIN judging_lane l ON l.id = t.lane_id
                 WHERE t.id = candidate.thread AND t.n = candidate.n AND l.config = candidate.config
                 FOR NO KEY UPDATE OF t SKIP LOCKED;
@@ -157,7 +177,7 @@ BEGIN
         END LOOP;
     END IF;
 
-    -- Step 6. Answer with the job. Without one, look for an expired lease, which the caller then ends.
+    -- Step 6. Answer with the job and its turn. Without one, look for an expired lease, which the caller then ends.
     --
     -- Expired leases come last, so that claims stay fast when many expire at once. The reaper ends them within seconds.
     IF picked.id IS NULL THEN
@@ -176,6 +196,15 @@ BEGIN
         thread := picked.id;
         job := picked.head;
         config := picked.config;
+        -- Each circle has its own memory. Otherwise a job of one circle would move the runner in another,
+        -- and could make it pass the same event every time.
+        turns := CASE
+            WHEN is_fallback THEN jsonb_build_object(picked.head_priority || ' fallback', picked.event)
+            WHEN picked.head_turn = picked.event THEN jsonb_build_object(picked.head_priority, picked.event)
+            ELSE jsonb_build_object(
+                picked.head_priority, picked.head_turn,
+                picked.head_priority || ' runs', picked.event) END;
+        turns := nullif(runner.turns || turns, runner.turns);
     END IF;
     RETURN NEXT;
 END

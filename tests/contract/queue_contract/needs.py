@@ -98,6 +98,9 @@ class NeedsClient(Client, Protocol):
 class NeedsStore(Store, Protocol):
     """A store whose clients are `NeedsClient`s."""
 
+    def lane(self, *, event: int = 0, **how: Any) -> Id:
+        """As in the first part. Lanes with the same `event` share a turn, and 0 means no event."""
+
     def runner(self, *, languages: tuple[str, ...] | None = None, features: tuple[str, ...] | None = None, **how: Any) -> Id:
         """As in the first part. Without `languages` it takes every language.
 

@@ -46,7 +46,7 @@ class Progress:
         self.reordered = reordered
 
     def check(self, *, level: int, by_runs: bool, by_new_version: bool) -> None:
-        """Flood the queue with submissions of the class `level`, or with runs, which are a class lower."""
+        """Flood the queue with submissions of the class `level`, or with runs."""
         self.remove_causes(by_new_version=by_new_version)
         watched = self.waiting_submissions(level)
         if not watched:

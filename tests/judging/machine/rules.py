@@ -72,8 +72,8 @@ class QueueMachine(RuleBasedStateMachine):
         self.twins = Twins(self.clock)
         make, do = self.twins.make, self.twins.do
         self.lanes = [
-            make("lane", priority=CONTEST, cap=2),
-            make("lane", priority=PRACTICE, pools=("finals",)),
+            make("lane", priority=CONTEST, cap=2, event=1),
+            make("lane", priority=PRACTICE, pools=("finals",), event=2),
             make("lane", priority=JURY, external=True, cap=1, timeout=610),
             make("lane", priority=URGENT, cap=1, timeout=45),
         ]

@@ -10,9 +10,12 @@ from typing import Any
 
 from config.shared.database import prepared_cursor
 from judging.models import Job as JobRow
+from judging.models.submissions import RUNS_TURN
+from judging.rules.states import Priority
 from queue_contract.channel import Run
 from queue_contract.interface import Delivery, Id, Job, Refused
 from queue_contract.model import ModelWithNeeds
+from runners.models import Runner
 from tests.contract.postgres import answer_of, snapshot
 from tests.contract.postgres_channel import kept_of, run_of
 from tests.contract.postgres_needs import PostgresNeedsStore
@@ -22,6 +25,8 @@ _TICK = "UPDATE test_clock SET ahead = ahead + interval '100 microseconds'"
 """The database's clock stands still between verbs. This keeps their order, which the model knows by counting."""
 _FORGIVE = "UPDATE runners_runner SET resumed_at = judge_now() WHERE id = %s"
 """The model holds back no failing runner. Nor does the database, for leases from before `resumed_at`."""
+_AS_THE_MODEL_STARTS = {f"{priority:d}{circle}": str(RUNS_TURN) for priority in Priority for circle in ("", " runs")}
+"""A new runner of the database would start at a random turn."""
 _DRIFT = 1.0
 """Seconds that all ticks of one example stay below."""
 _COLUMNS = [field.attname for field in JobRow._meta.concrete_fields]
@@ -53,6 +58,8 @@ class Twins:
     def make(self, kind: str, **how: Any) -> Id:
         """A lane, a runner or an unknown id in both."""
         here, there = getattr(self.model, kind)(**how), getattr(self.store, kind)(**how)
+        if kind == "runner":
+            Runner.objects.filter(id=there).update(turns=_AS_THE_MODEL_STARTS)
         self.learn(here, there)
         self._has_acted = True
         return here

@@ -9,6 +9,7 @@ from queue_contract.cases.channel_outcomes import Ending, Overriding, Processing
 from queue_contract.cases.claims import Claiming, GoingElsewhere, Ordering, Recovering
 from queue_contract.cases.deleted_submissions import Deleting
 from queue_contract.cases.dependent_jobs import CarryingOver, Generating, GivingWay, Lending
+from queue_contract.cases.events import Sharing
 from queue_contract.cases.job_needs import Explaining, Fitting, Running, TakingTurns
 from queue_contract.cases.leases import Holding
 from queue_contract.cases.operator_actions import Operating, Rejudging
@@ -44,5 +45,5 @@ class ChannelContract(Beating, Resuming, Limited, Silent, Ending, Processing, Ov
     """Everything the runner channel asks of a queue, on top of that; clients of its store are `ChannelClient`s."""
 
 
-class NeedsContract(Fitting, Explaining, TakingTurns, Running, Lending, Generating, CarryingOver, GivingWay):
+class NeedsContract(Fitting, Explaining, TakingTurns, Sharing, Running, Lending, Generating, CarryingOver, GivingWay):
     """Everything that languages, versions, runs and generating ask of a queue. Its store is a `NeedsStore`."""

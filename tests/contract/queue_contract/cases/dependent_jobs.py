@@ -270,13 +270,13 @@ class GivingWay(NeedsCase):
         assert queue.give_way(long.job, store.unknown(), box) is None
         assert queue.give_way(long.job, long.token, store.runner()) is None
 
-    def test_generating_that_is_waited_for_takes_turns_with_its_class(self, store, queue, lane, box, ada):
+    def test_generating_that_is_waited_for_takes_turns_with_its_class(self, store, queue, lane, box):
         unready = store.lane()
         queue.publish(unready, tests=False)
         queue.submit(unready)
         queue.sweep()
         generating = claimed(queue, box)
-        queue.start_run(lane, author=ada)
+        queue.submit(store.lane(priority=PRACTICE))
         assert give_way(queue, generating) is None
         other = queue.submit(lane)
 

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from queue_contract.cases.base import Case, broken, claimed, refused, report, states
-from queue_contract.interface import CONTEST, PRACTICE, Id
+from queue_contract.interface import CONTEST, Id
 from queue_contract.needs import GENERATING_TYPE, RUN_TYPE, RUN_WAIT, Cause, NeedsClient, NeedsStore, Wait
 
 ALL_TYPES = ("standard-io@1", RUN_TYPE, GENERATING_TYPE)
@@ -183,7 +183,7 @@ class Running(NeedsCase):
         run = queue.start_run(lane, author=ada)
         new = queue.submit(lane)
 
-        assert [queue.job(new.job).priority, queue.job(run.job).priority] == [CONTEST, PRACTICE]
+        assert [queue.job(new.job).priority, queue.job(run.job).priority] == [CONTEST, CONTEST]
         assert judge_all(queue, box) == [new.submission, run.submission, old]
 
     def test_a_team_has_one_run_at_a_time(self, queue, lane, box, ada):

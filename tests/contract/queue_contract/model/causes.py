@@ -20,11 +20,13 @@ def cause_of(store: StoreWithNeeds, job: Entry) -> Cause | None:
 
 
 def place_of(store: StoreWithNeeds, job: Entry) -> int:
-    """Count the jobs before this one that compete for its runners and can be claimed."""
+    """Count the claimable jobs for its runners that are more urgent, or before it in its own turn."""
     lane = job.thread.lane
     rivals = [thread for thread in store.threads.values() if thread.lane.external == lane.external and thread.lane.pools & lane.pools]
     heads = [head for thread in rivals if (head := store.head(thread))]
-    ahead = [head for head in heads if (head.priority, head.place) < (job.priority, job.place)]
+    turn = (job.priority, "events")
+    ahead = [head for head in heads if head.priority < job.priority]
+    ahead += [head for head in heads if head.turns.get(turn) == job.turns[turn] and head.place < job.place]
     return 1 + sum(_own_cause(store, head) is None for head in ahead)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from queue_contract.interface import CONTEST, JURY, PRACTICE, REJUDGE, Delivery, Id, Receipt, Swept
+from queue_contract.interface import CONTEST, JURY, REJUDGE, Delivery, Id, Receipt, Swept
 from queue_contract.model.causes import cause_of, place_of
 from queue_contract.model.channel import Channel
 from queue_contract.model.holders import DEFAULT_LEASE
@@ -30,7 +30,8 @@ class ClientWithNeeds(Channel, Operators):
             runs = store.lanes[store.run_lanes[lane]]
             runs.pools = judged_in.pools
             runs.has_time_limit = judged_in.has_time_limit
-            runs.priority = min(max(PRACTICE, judged_in.priority + 1), JURY)
+            runs.priority = judged_in.priority
+            runs.event = judged_in.event
             receipt = self.submit(store.run_lanes[lane], thread=f"runs of {author} in {lane}", language=language)
             store.last_runs[author] = store.submissions[receipt.submission]
             return receipt

@@ -71,7 +71,7 @@ class Holders:
             if asks.paused or store.level != "open" or (asks.external and not store.external):
                 return None
             while True:
-                job = next((job for job in store.in_line_for(runner) if job not in passed_over), None)
+                job = next(iter(store.in_line_for(runner, passed_over)), None)
                 if job is None:
                     # Nothing waits: what lapsed is met one by one, longest lapsed first, until something does.
                     if not self.store.end_lapsed(most=1):
@@ -80,6 +80,7 @@ class Holders:
                 if job.priority > last_class:
                     return None
                 if job.deliveries < job.cap:
+                    asks.turns |= job.turns
                     return self._deliver(job, runner, granted, channel=channel)
                 job.give_up(job.cause)
 

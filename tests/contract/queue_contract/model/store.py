@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import threading
+from collections.abc import Container
 from typing import Any
 
 from queue_contract.interface import CAP, FREE_REFUNDS, REJUDGE, URGENT, Id, Receipt
-from queue_contract.model.things import Entry, Lane, Outcome, Runner, Sent, Thread, Timed
+from queue_contract.model.things import RUNS_TURN, Entry, Lane, Outcome, Runner, Sent, Thread, Timed
 
 GRACE = 60
 """Seconds beyond a problem's own time after the claim, to which a sign of life on the channel may lead."""
@@ -57,9 +58,9 @@ class Store(Timed):
     def now(self) -> float:
         return self.clock
 
-    def lane(self, *, problem_type="standard-io@1", external=False, pools=("default",), priority=1, cap=CAP, timeout=3600) -> Id:
+    def lane(self, *, problem_type="standard-io@1", external=False, pools=("default",), priority=1, cap=CAP, timeout=3600, event=0) -> Id:
         lane = self.new("lane")
-        self.lanes[lane] = Lane(problem_type, external, frozenset(pools) or DEFAULT_POOL, priority, cap, timeout)
+        self.lanes[lane] = Lane(problem_type, external, frozenset(pools) or DEFAULT_POOL, priority, cap, timeout, event)
         return lane
 
     def runner(self, *, types=("standard-io@1",), external=False, tags=(), approved=True) -> Id:
@@ -75,14 +76,23 @@ class Store(Timed):
         """The job this runner would be handed now if no lease lapsed and no cap were reached; None: nothing."""
         return next((job.id for job in self.in_line_for(runner)), None)
 
-    def in_line_for(self, runner: Id) -> list[Entry]:
+    def in_line_for(self, runner: Id, passed_over: Container[Entry] = ()) -> list[Entry]:
         """Return the jobs that this runner may claim now, the next one first."""
         asks = self.runners[runner]
         if asks.standing != "approved" or asks.paused or self.level != "open" or (asks.external and not self.external):
             return []
         heads = [head for thread in self.threads.values() if (head := self.head(thread))]
         heads = [head for head in heads if self.can_judge(asks, head) and not self.is_for_others(head, runner)]
-        return sorted(heads, key=lambda job: (job.priority, job.place, job.age))
+        heads = [head for head in heads if head not in passed_over]
+        submitting = {(head.priority, head.thread.lane.event) for head in heads if not head.is_run}
+
+        def order(job: Entry) -> tuple[Any, ...]:
+            waits_for_own_event = job.is_run and (job.priority, job.thread.lane.event) in submitting
+            # The turns after the last one come first. Here, a new runner starts with the lowest.
+            turns = [(turn <= asks.turns.get(circle, RUNS_TURN), turn) for circle, turn in job.turns.items()]
+            return job.priority, waits_for_own_event, turns, job.place, job.age
+
+        return sorted(heads, key=order)
 
     def is_for_others(self, job: Entry, runner: Id) -> bool:
         """Return True if another runner may judge it that failed at it less often and was seen lately."""

@@ -7,7 +7,11 @@ from dataclasses import dataclass, field
 from typing import NoReturn
 
 from queue_contract.interface import Id, Refused
+from queue_contract.needs import RUN_TYPE
 
+Circle = tuple[int, str]
+"""A priority, and who takes turns there: "events", or "runs" within the turn of runs."""
+RUNS_TURN = math.inf
 PATIENCE = 600
 """Seconds in which other runners get a job before one that failed at it."""
 
@@ -34,6 +38,7 @@ class Lane:
     priority: int
     cap: int
     timeout: int
+    event: int = 0
     paused: bool = False
     has_time_limit: bool = False
     versions: list[Version] = field(default_factory=lambda: [Version()])
@@ -54,6 +59,8 @@ class Runner:
     paused: bool = False
     languages: tuple[str, ...] | None = None
     features: tuple[str, ...] | None = None
+    turns: dict[Circle, float] = field(default_factory=dict)
+    """The turn that it took last in each circle."""
 
 
 @dataclass(eq=False)
@@ -150,6 +157,18 @@ class Entry:
     @property
     def started(self) -> bool:
         return self.deliveries > 0 or self.admitted
+
+    @property
+    def is_run(self) -> bool:
+        return self.thread.lane.problem_type == RUN_TYPE
+
+    @property
+    def turns(self) -> dict[Circle, float]:
+        """Return the turns that a claim of this job takes, the outer one first."""
+        event = self.thread.lane.event
+        if self.is_run:
+            return {(self.priority, "events"): RUNS_TURN, (self.priority, "runs"): event}
+        return {(self.priority, "events"): event}
 
     @property
     def turn_in_thread(self) -> tuple[bool, bool, int]:
