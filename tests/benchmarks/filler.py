@@ -17,10 +17,12 @@ _ID = """
 (substr(hex, 1, 8) || '-' || substr(hex, 9) || substr(gen_random_uuid()::text, 14))::uuid
 """
 _THREADS = f"""
-INSERT INTO judging_thread (id, key, lane_id, n, tail, last_at, head, head_priority, head_created_at, head_place, claimable)
-SELECT {_ID}, 'bench:' || %(start)s::text || ':' || g, (%(lanes)s::uuid[])[1 + g %% %(width)s], 1, '', at, {_ID}, %(priority)s, at,
-    (extract(epoch FROM at - timestamptz '2100-01-01') * 1000000)::bigint, true
+INSERT INTO judging_thread (id, key, lane_id, n, tail, last_at, head, head_priority, head_created_at, head_place, claimable, head_turn)
+SELECT {_ID}, 'bench:' || %(start)s::text || ':' || g, lane, 1, '', at, {_ID}, %(priority)s, at,
+    (extract(epoch FROM at - timestamptz '2100-01-01') * 1000000)::bigint, true,
+    (SELECT judge_turn_of(l.problem_type, l.event) FROM judging_lane l WHERE l.id = lane)
 FROM generate_series(0, %(count)s - 1) g,
+    LATERAL (SELECT (%(lanes)s::uuid[])[1 + g %% %(width)s] AS lane) dealt,
     LATERAL (SELECT %(start)s::text::timestamptz + g * interval '1 microsecond' AS at) moment,
     LATERAL (SELECT lpad(to_hex((extract(epoch FROM at) * 1000)::bigint), 12, '0') AS hex) written
 """

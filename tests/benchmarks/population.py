@@ -61,10 +61,12 @@ FROM generate_series(0, %(count)s - 1) g,
                      (%(authors)s::uuid[])[1 + (g::bigint * 7919) %% cardinality(%(authors)s::uuid[])] AS author) who
 """
 _THREADS = """
-INSERT INTO judging_thread (id, key, lane_id, n, tail, last_at, head, head_priority, head_created_at, head_place, running, claimable)
+INSERT INTO judging_thread (id, key, lane_id, n, tail, last_at, head, head_priority, head_created_at, head_place, running, claimable,
+    head_turn)
 SELECT thread, 'submission:' || submission, lane, 2, '', at, CASE WHEN state = 'queued' THEN job END,
        CASE WHEN state = 'queued' THEN 1 END, CASE WHEN state = 'queued' THEN at END, CASE WHEN state = 'queued' THEN g - %(count)s END,
-       CASE WHEN state = 'running' THEN job END, state = 'queued' FROM drawn
+       CASE WHEN state = 'running' THEN job END, state = 'queued',
+       (SELECT l.event FROM judging_lane l WHERE l.id = lane) FROM drawn
 """
 _SUBMISSIONS = """
 INSERT INTO judging_submission (id, thread_id, lane_id, version_id, author, props, created_at, attempts)

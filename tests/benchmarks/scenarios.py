@@ -9,6 +9,7 @@ from functools import partial
 
 from tests.benchmarks.caches import caches
 from tests.benchmarks.claims import claims
+from tests.benchmarks.events import events
 from tests.benchmarks.fallback import fallback
 from tests.benchmarks.holding import retagging, senders
 from tests.benchmarks.idle import idle
@@ -48,6 +49,7 @@ SCENARIOS = {
     "own-judges": Scenario("a function against a Python submission, and an image against bare Podman", own_judges),
     "runs": Scenario("from Run to the output, alone and for a whole class, against compiling and running bare", runs),
     "claims": Scenario("the claim as the queue grows, against a bare SKIP LOCKED claim", claims),
+    "events": Scenario("a claim and a submission among two hundred events, against the same in one event", events),
     "fallback": Scenario("an empty claim of a fallback's runner, against the same without a fallback", fallback),
     "verdicts": Scenario("a team's submission, all calls of our runner for it, and the team's open page", whole_verdicts),
     "idle": Scenario("the server's share of a core with runners that have no work, against without them", idle),

@@ -182,6 +182,18 @@ def test_a_claim_steps_over_all_jobs_in_a_language_that_the_runner_lacks():
     assert buffers(queued(10_000, foreign=FOREIGN, lacking=True)) <= MOST_BUFFERS
 
 
+@pytest.mark.exhaustive
+def test_a_claim_reads_hardly_more_among_many_events_than_in_one():
+    runner = queued(10_000, foreign="bench@1")
+    in_one = buffers(runner)
+    run("UPDATE judging_lane SET event = id; UPDATE judging_thread SET head_turn = lane_id")
+    # Only a runner's first claim looks at all events.
+    queue.claim(runner)
+    until(vacuum_leaves_no_dead_rows, pause=0.2)
+
+    assert buffers(runner) <= in_one + MOST_GROWTH
+
+
 def test_a_hall_with_new_keys_is_not_searched_once_for_each_runner():
     machines(500)
     machines(500)

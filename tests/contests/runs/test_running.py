@@ -14,10 +14,13 @@ from config.shared.database import database_now
 from contests.access import Window
 from contests.models import Activity, ContestOptions, Disqualification
 from contests.models.runs import Run, RunLane
+from contests.pools.priority import prioritise_contest
 from contests.pools.routing import configure, pin, retag_activity
 from contests.problems import packages
 from contests.runs import upkeep
 from contests.runs.limits import LIMITS
+from contests.runs.troubles import troubles
+from contests.runs.upkeep import cancel_waiting
 from contests.schedule import prepare
 from contests.schedule.store import start_window
 from contests.submissions.erase import erase_participant, reset_rehearsal
@@ -87,6 +90,40 @@ def test_runs_wait_behind_the_submissions_of_a_contest_with_a_low_priority(lesso
     submit(lesson.browser)
 
     assert lesson.runner.claim()["problemType"] == icpc.TYPE
+
+
+def test_a_waiting_run_follows_its_contests_priority(lesson):
+    lesson.start()
+
+    prioritise_contest(lesson.contest, Priority.PRACTICE, by="user:1", reason="the cup goes first")
+
+    assert Job.objects.get().priority == Priority.PRACTICE
+    assert set(Lane.objects.values_list("priority", "event")) == {(Priority.PRACTICE, lesson.contest.id)}
+
+
+@pytest.mark.parametrize(
+    ("teams", "options", "has_ended", "is_red"),
+    [
+        (2, {}, False, True),
+        (1, {}, False, False),
+        (2, {}, True, False),
+        (2, {"kind": "class"}, False, False),
+        (2, {"kind": "class", "feedback": "exam"}, False, True),
+    ],
+)
+def test_cancelled_runs_are_red_for_several_teams_of_a_running_contest(lesson, clock, *, teams, options, has_ended, is_red):
+    for number in range(2):
+        lesson.start(by=logged_in([lesson.ada, lesson.bob][number % teams].user))
+        clock.forward(minutes=3)
+        cancel_waiting()
+        Runner.objects.update(last_seen_at=clock.now())
+    ContestOptions.objects.update(runs=True, **options)
+    if has_ended:
+        Activity.objects.update(closes_at=clock.now())
+
+    for contest in (lesson.contest, None):
+        [cancelled] = [one for one in troubles(contest, clock.now()) if "cancelled" in one.bold]
+        assert cancelled.red is is_red
 
 
 def test_only_its_team_reads_a_run(lesson):

@@ -1,7 +1,7 @@
 """A pool's fallback gets jobs that have waited, and its failures end none."""
 
 import json
-from uuid import uuid4
+from uuid import UUID, uuid4
 
 import pytest
 from django.conf import settings
@@ -55,6 +55,22 @@ def test_a_job_is_offered_after_a_minute_and_its_lease_says_so(one_problem, spar
 
     assert (stored(job).state, LeaseToken.objects.get().is_fallback) == ("completed", True)
     equal()
+
+
+def test_events_take_turns_at_a_fallback_whatever_it_judges_in_between(one_problem, spare, clock):
+    helped = [one_problem.other_lane(event=UUID(int=number)) for number in (1, 3)]
+    own = one_problem.other_lane(event=UUID(int=2), pools=["spare"])
+    for lane in sorted(2 * helped):
+        one_problem.submit(lane=lane)
+    clock.forward(seconds=60)
+
+    served = set()
+    for _ in helped:
+        one_problem.submit(lane=own)
+        assert claimed(spare).row.lane == own
+        served.add(claimed(spare).row.lane)
+
+    assert served == set(helped)
 
 
 def test_the_class_decides_first_and_then_whose_work_it_is(one_problem, spare, clock):
