@@ -22,7 +22,7 @@ from tests.support.ledger import equal
 from tests.support.levels import first_in_gate
 from tests.support.queue import OPERATOR, report
 
-migration = importlib.import_module("contests.migrations.0070_events_take_turns")
+migration = importlib.import_module("contests.migrations.0071_events_take_turns")
 
 STEPS = 450
 WEIGHTS = {"claim": 30, "submit": 24, "run": 8, "rejudge": 5, "wait": 2, "retag_event": 2, "retag_runner": 1}

@@ -26,7 +26,7 @@ WHERE l.id = t.lane_id AND t.claimable
 
 class Migration(migrations.Migration):
     dependencies = [
-        ("contests", "0069_confinement_and_twins"),
+        ("contests", "0070_reserved_loans"),
         ("judging", "0041_events_take_turns"),
     ]
 

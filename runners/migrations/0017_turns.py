@@ -6,7 +6,7 @@ HELP = "The turn that it took last in each circle of events. A claim goes on fro
 
 
 class Migration(migrations.Migration):
-    dependencies = [("runners", "0015_server_certificate")]
+    dependencies = [("runners", "0016_reserved_loans")]
 
     operations = [
         migrations.AddField(
