@@ -3,6 +3,7 @@
 from contextlib import suppress
 
 from contests.models import Activity
+from contests.models.problems import LANES_OF_A_PART
 from judging import queue
 from judging.errors import JobStateWrong, MalformedRequest, NotFound
 from judging.models import Job, Lane
@@ -14,9 +15,9 @@ def prioritise_contest(contest: Activity, priority: Priority, *, by: str, reason
     """Rejudges, and jobs with a priority of their own, keep it. Raises MalformedRequest for a copy for practice."""
     if contest.original:
         raise MalformedRequest("A copy for practice keeps its priority.")
-    lanes = Lane.objects.filter(assignment__round__activity=contest)
-    of_runs = Lane.objects.filter(runs_of__assignment__round__activity=contest)
-    jobs = Job.objects.filter(lane__in=lanes | of_runs, state__in=OPEN, priority=contest.priority, urgent=False, submission__late=False)
+    lanes, of_runs = (Lane.objects.filter(**{f"{path}__activity": contest}) for path in LANES_OF_A_PART)
+    jobs = Job.objects.filter(lane__in=lanes | of_runs, state__in=OPEN, priority=contest.priority)
+    jobs = jobs.filter(urgent=False, submission__late=False)
     jobs = jobs.exclude(submission__jobs__state=JobState.COMPLETED)
 
     def move_jobs() -> None:

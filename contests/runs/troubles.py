@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 from django.db.models import Count, F, Q, QuerySet
 from django.urls import reverse_lazy
 
-from contests.access import Feedback, ended_now, has_started, is_over
+from contests.access import ended_now, has_started, is_exam, is_over
 from contests.matters import Trouble
 from contests.models import Activity, Assignment
 from contests.models.runs import Run
@@ -72,7 +72,7 @@ def _hinders_a_contest(cancelled: QuerySet[Job], now: datetime) -> bool:
     runs = Run.objects.filter(submission__in=cancelled.values("submission"))
     counted = runs.values("team__activity").annotate(teams=Count("team", distinct=True))
     affected = counted.filter(teams__gte=SEVERAL_TEAMS).values("team__activity")
-    is_timed = ~CAN_WAIT | Q(round__activity__options__feedback=Feedback.EXAM)
-    problems = Assignment.objects.filter(is_timed, round__activity__in=affected)
-    contests = Activity.objects.filter(id__in=problems.values("round__activity"), demo=False)
-    return any(has_started(each, at=now) and not is_over(each, at=now) for each in contests)
+    contests = Activity.objects.filter(id__in=affected, demo=False)
+    running = [each for each in contests if has_started(each, at=now) and not is_over(each, at=now)]
+    urgent = Assignment.objects.filter(~CAN_WAIT, round__activity__in=running)
+    return any(map(is_exam, running)) or urgent.exists()
