@@ -8,11 +8,11 @@ from datetime import datetime, timedelta
 from django.db.models import Count, F, Q, QuerySet
 from django.urls import reverse_lazy
 
-from contests.access import ended_now, has_started, is_exam, is_over
+from contests.access import ended_now, has_started, is_over
 from contests.matters import Trouble
 from contests.models import Activity, Assignment
 from contests.models.runs import Run
-from contests.pools.expected import CAN_WAIT
+from contests.pools.expected import work_of
 from contests.runs.limits import LIMITS
 from contests.runs.runnable import RUNNABLE_TYPES, lanes_without_runs
 from contests.runs.upkeep import NOT_TAKEN
@@ -72,7 +72,7 @@ def _hinders_a_contest(cancelled: QuerySet[Job], now: datetime) -> bool:
     runs = Run.objects.filter(submission__in=cancelled.values("submission"))
     counted = runs.values("team__activity").annotate(teams=Count("team", distinct=True))
     affected = counted.filter(teams__gte=SEVERAL_TEAMS).values("team__activity")
-    contests = Activity.objects.filter(id__in=affected, demo=False)
+    contests = Activity.objects.filter(id__in=affected)
     running = [each for each in contests if has_started(each, at=now) and not is_over(each, at=now)]
-    urgent = Assignment.objects.filter(~CAN_WAIT, round__activity__in=running)
-    return any(map(is_exam, running)) or urgent.exists()
+    works = work_of(Assignment.objects.filter(round__activity__in=running))
+    return any(work.is_timed for work in works)

@@ -6,7 +6,7 @@ HELP = "The turn that it took last in each circle of events. A claim goes on fro
 
 
 class Migration(migrations.Migration):
-    dependencies = [("runners", "0016_reserved_loans")]
+    dependencies = [("runners", "0017_paused_pools")]
 
     operations = [
         migrations.AddField(
