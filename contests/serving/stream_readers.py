@@ -16,13 +16,14 @@ from config.db_backend.call import limited
 from config.server.threads import Pools, in_thread
 from config.server.wsgi_request import Scope, Wsgi, environ_of, headers_of
 from config.server.wsgi_stream import ask
+from config.shared.database import database_now
 from config.shared.prepared import InArray, Parameter, prepared
 from contests.access import Role
 from contests.models import Activity, Computer, Participant
 from contests.models.options import confined_contests
 from contests.serving.batches import Answers, Batches, Turns
 from contests.serving.logins import logged_in
-from contests.site.confinement import COOKIE, computer_at, plainly_in_room
+from contests.site.confinement import COOKIE, computer_at, is_plainly_in_room, is_working
 from contests.site.live.subscription import READER, Reader
 from judging.errors import StorageUnavailable
 from judging.transactions import one_read
@@ -88,9 +89,19 @@ def _readers(slug: str, callers: list[Caller]) -> Answers[Reader | None]:
 
 def _within_room(contest: Activity, callers: list[Caller], readers: list[Reader | None]) -> list[Reader | None]:
     """Return these readers, with None for the teams that the room may refuse."""
-    teams = {place: (UUID(reader.team), callers[place].computer) for place, reader in enumerate(readers) if reader and reader.team}
-    passes = dict(zip(teams, plainly_in_room(contest, teams.values()), strict=True))
-    return [reader if passes.get(place, True) else None for place, reader in enumerate(readers)]
+    teams = {UUID(reader.team) for reader in readers if reader and reader.team}
+    bound = dict(Computer.objects.filter(team__in=teams, is_bound=True).values_list("team", "digest"))
+    times, now = contest.timetable(teams=teams), database_now()
+
+    def checked(caller: Caller, reader: Reader | None) -> Reader | None:
+        if reader is None or not reader.team:
+            return reader
+        if not is_working(times, reader.team, at=now):
+            return reader._replace(may_be_outside=True)
+        digest = bound.get(UUID(reader.team))
+        return reader if is_plainly_in_room(contest, caller.computer, bound_digest=digest) else None
+
+    return list(map(checked, callers, readers))
 
 
 @prepared

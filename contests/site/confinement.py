@@ -5,12 +5,10 @@ Pages, downloads, streams and both APIs all call `require_in_room`. Shared pages
 
 import hashlib
 import secrets
-from collections.abc import Collection
 from contextlib import suppress
 from datetime import datetime, timedelta
 from http import HTTPStatus
 from typing import Any
-from uuid import UUID
 
 from django.conf import settings
 from django.db import IntegrityError
@@ -116,19 +114,11 @@ def require_in_room(request: HttpRequest, team: Participant, account: Any) -> No
         raise OtherComputer(text, contest=contest)
 
 
-def plainly_in_room(contest: Activity, callers: Collection[tuple[UUID, Computer]]) -> list[bool]:
-    """Return for many teams at once whether they pass. With False, only `require_in_room` can tell."""
-    options, teams = options_of(contest), {team for team, _ in callers}
-    bound = set(Computer.objects.filter(team__in=teams, is_bound=True).values_list("team", "digest"))
-    times, now = contest.timetable(teams=teams), database_now()
-
-    def passes(team: UUID, computer: Computer) -> bool:
-        if not is_working(times, str(team), at=now):
-            return True
-        is_own = bool(computer.digest) and (team, computer.digest) in bound
-        return is_in_networks(computer.address, options.networks) and (is_own or not options.one_computer)
-
-    return [passes(team, computer) for team, computer in callers]
+def is_plainly_in_room(contest: Activity, computer: Computer, *, bound_digest: str | None) -> bool:
+    """Return True if a team's computer passes. This needs no query. With False, only `require_in_room` can tell."""
+    options = options_of(contest)
+    is_own = bool(bound_digest) and bound_digest == computer.digest
+    return is_in_networks(computer.address, options.networks) and (is_own or not options.one_computer)
 
 
 def _holds(request: HttpRequest, team: Participant, account: Any) -> bool:

@@ -13,6 +13,7 @@ from contests.site import scoreboard
 from contests.site.board_pages import BoardPage, HallPage, hall_page, page_for
 from contests.site.board_rows import affiliations_at, own_results
 from contests.site.cells import decimals_at, rank_cells, reached, row_key
+from contests.site.confinement import is_working
 from contests.site.contest import Task, tasks
 from contests.site.live.fingerprints import Own, own_fingerprint
 from contests.site.live.memo import Memo
@@ -76,6 +77,10 @@ class PageRenderer:
 
     def state(self) -> PageState:
         """Raises Http404 if the page's own address would."""
+        reader, viewer = self._wanted.reader, self._viewer
+        if reader.may_be_outside and is_working(viewer.timetable, reader.team, at=viewer.now):
+            # The new stage makes the page load again, and that request is checked.
+            return PageState({}, self._facts, clock_key=None, clock="")
         if self._wanted.kind.is_board:
             self._add_standings()
         if self._own and self._wanted.kind is not PageKind.HALL:

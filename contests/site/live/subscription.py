@@ -10,6 +10,7 @@ from django.http import HttpRequest, HttpResponse, QueryDict
 from django.views.decorators.http import require_safe
 
 from contests.access import Role
+from contests.site.confinement import is_working
 from contests.site.viewer import viewer_of
 from judging.text import storable
 
@@ -43,6 +44,8 @@ class Reader(NamedTuple):
     role: Role = Role.PUBLIC
     team: str = ""
     account: int = 0
+    may_be_outside: bool = False
+    """True for a team of a confined contest that was let in while it did not have to be in its room."""
 
 
 class Subscription(NamedTuple):
@@ -90,6 +93,8 @@ def events(request: HttpRequest, slug: str) -> HttpResponse:
     viewer = viewer_of(request, slug)
     reader = Reader(viewer.role)
     if viewer.team and request.user.pk:
-        reader = Reader(viewer.role, str(viewer.team.id), request.user.pk)
+        team = str(viewer.team.id)
+        is_free = viewer.contest.is_confined and not is_working(viewer.timetable, team, at=viewer.now)
+        reader = Reader(viewer.role, team, request.user.pk, may_be_outside=is_free)
     request.META.get("asgi.scope", {})[READER] = reader
     return HttpResponse(status=204, headers={"Cache-Control": "no-store"})

@@ -209,7 +209,7 @@ class ContestWatch:
         news = [one.read(snapshot.contest, teams, versions) for one, versions in zip(NEWS, self._news, strict=True)]
         found = {}
         for wanted in subscriptions:
-            _, team, account = wanted.reader
+            team, account = wanted.reader.team, wanted.reader.account
             if team in teams and teams[team].user_id == account:
                 found[wanted] = OwnFacts(teams[team], stored.own.get(account, Own()), news)
         return found

@@ -16,6 +16,8 @@ from contests.models import Activity, Computer, ContestOptions, PersonalTime
 from contests.practice.copies import enter
 from contests.serving.stream_readers import Caller, _readers
 from contests.site.confinement import COOKIE, computer_at
+from contests.site.live.subscription import PageKind, Subscription
+from contests.site.live.watch import ContestWatch
 from tests import factories
 from tests.support.doors import first_events, site_addresses, unpacked
 from tests.support.open_forms import OpenForm
@@ -110,6 +112,18 @@ def test_streams_in_the_room_are_checked_together_and_others_by_the_application(
     assert [bool(reader) for reader in _readers("cup", callers)[0]] == [True, False, False]
     exam.at("before")
     assert all(_readers("cup", callers)[0])
+
+
+def test_a_stream_from_before_the_start_tells_only_that_the_exam_has_begun(exam):
+    exam.at("before")
+    caller = Caller(browser(exam.ravens, HOME).session.session_key, computer_at(HOME, None))
+    [reader] = _readers("cup", [caller])[0]
+    wanted = Subscription(reader, PageKind.CONTEST, "en")
+    exam.at("running")
+
+    page = ContestWatch("cup").poll([wanted], urgent=[], is_regular=True).pages[wanted]
+
+    assert (page.parts, page.facts) == ({}, {"stage": "running"})
 
 
 def test_at_home_the_login_leads_to_the_list_of_contests_and_that_is_no_visit(exam):
