@@ -78,9 +78,10 @@ def _readers(slug: str, callers: list[Caller]) -> Answers[Reader | None]:
     with limited(settings.DATABASE_CALL_SECONDS), one_read():
         accounts = dict(logged_in([caller.session for caller in callers]))
         teams = dict(_teams(slug, list(accounts.values())))
-        by_session = {
-            session: Reader(Role.TEAM, teams[account], account) if account in teams else Reader() for session, account in accounts.items()
-        }
+        by_session = dict.fromkeys(accounts, Reader())
+        for session, account in accounts.items():
+            if account in teams:
+                by_session[session] = Reader(Role.TEAM, teams[account], account)
         readers = [by_session.get(caller.session) for caller in callers]
         for contest in _confined(slug):
             readers = _within_room(contest, callers, readers)
