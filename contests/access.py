@@ -346,6 +346,11 @@ def started_now(path: str = "") -> Q:
     return Q(**{f"{path}opens_at": None}) | Q(**{f"{path}opens_at__lte": Clock()})
 
 
+def in_exam_mode(path: str = "") -> Q:
+    """Return the condition that the contest at this path is an exam."""
+    return Q(**{f"{path}options__feedback": Feedback.EXAM})
+
+
 def ended_now(path: str = "") -> Q:
     """Return `has_ended` as a query's condition."""
     return Q(**{f"{path}closes_at__isnull": False, f"{path}closes_at__lte": Clock()})

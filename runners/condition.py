@@ -35,6 +35,11 @@ def condition(machine: dict[str, Any]) -> dict[str, Any]:
     }
 
 
+def version_for(language: str, versions: dict[str, str]) -> str:
+    """Return the declared version of a language's compiler. A submission may use any name of the language."""
+    return next((versions[name] for name in _names_of(language) if name in versions), "")
+
+
 def room_mib(room_bytes: object) -> int | None:
     if type(room_bytes) is int and 0 <= room_bytes <= MOST_ROOM_BYTES:
         return room_bytes >> 20

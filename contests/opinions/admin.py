@@ -118,7 +118,7 @@ def _button(description: str, **options: object) -> dialog_action:
 class RunnerWorkExtension(AdminExtension):
     actions_detail = ["rejudge_work"]
 
-    @_button("Pause and rejudge its work", is_available=lambda row: row.approved_at is not None)
+    @_button("Pause and rejudge its work", is_available=lambda row: row.state == RunnerState.APPROVED)
     def rejudge_work(self, request: HttpRequest, runner: Runner, form: RejudgeWorkForm) -> ActionResult:
         return form.save()
 

@@ -7,9 +7,9 @@ from django.db.models import Q, QuerySet
 from django.db.models.functions import Coalesce, Greatest, Least
 
 from config.shared.database import Clock
-from contests.access import ended_now, started_now
+from contests.access import ended_now, in_exam_mode, started_now
 from contests.models import Activity, Assignment, Reservation
-from contests.models.options import ContestKind, Feedback
+from contests.models.options import ContestKind
 from contests.visibility import not_over
 from judging.capacity.coverage import ExpectedWork
 from judging.rules.states import Priority
@@ -17,7 +17,6 @@ from judging.rules.states import Priority
 CONTEST = "round__activity__"
 PART = "round__"
 CAN_WAIT = Q(round__activity__options__kind=ContestKind.CLASS) | Q(lane__priority__gt=Priority.CONTEST)
-IS_EXAM = Q(round__activity__options__feedback=Feedback.EXAM)
 START = Greatest(f"{PART}opens_at", f"{CONTEST}opens_at")
 END = Least(f"{PART}closes_at", f"{CONTEST}closes_at")
 LONGEST_OVERTIME = timedelta(days=90)
@@ -50,7 +49,7 @@ def work_of(problems: QuerySet[Assignment]) -> list[ExpectedWork]:
         "can_wait",
         START,
         END,
-        Coalesce(IS_EXAM, False),
+        Coalesce(in_exam_mode(CONTEST), False),
     )
     return [
         ExpectedWork(contest, title, running, letter, lane, tuple(languages or ()), tuple(pools), *rest)

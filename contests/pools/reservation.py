@@ -23,7 +23,7 @@ from runners.registration import clean_tags
 
 
 class Ending(NamedTuple):
-    """Where everything goes when a reservation ends.
+    """The pools that everything gets when a reservation ends.
 
     `contest_pools` is None if the contest has left the reserved pool already. `parts` has the new
     pools of the parts that name the reserved pool themselves.

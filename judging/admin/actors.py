@@ -1,19 +1,23 @@
 """Names for the actors in ledger records."""
 
+import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 from uuid import UUID
 
 from django.contrib.auth import get_user_model
-from django.db.models import OuterRef, Subquery
+from django.db.models import OuterRef, Q, Subquery
 
+from config.shared.admin.search import is_named
 from judging.ledger.covered import FLEET_MEMBER
 from judging.models import ApiToken, LedgerRecord
 from judging.rules.states import RecordType
-from runners.models import Runner
+from runners.models import IS_FLEET, Runner
 
 TOKEN = ":token:"
+MACHINES = {"reaper": "the reaper", "system": "the server"}
+FORGOTTEN = re.compile(r"runner ([0-9a-f]{12})")
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,6 +39,27 @@ def actors(words: Iterable[str]) -> dict[str, Actor]:
     users = get_user_model()._default_manager.in_bulk([id_ for _, kind, id_ in known if kind == "user" and id_.isdecimal()])
     found = {word: _actor(word, kind, id_, runners, users) for word, kind, id_ in known}
     return found | _with_tokens(found)
+
+
+def actors_named(term: str) -> Q:
+    """Return the condition that a record's actor is shown with this name. It is empty if none is."""
+    if forgotten := FORGOTTEN.fullmatch(term.removesuffix(" (forgotten)")):
+        return Q(actor__startswith="runner:", actor__endswith=forgotten[1])
+    # Brackets after a name hold its token or its former fleet.
+    name = term.partition(" (")[0]
+    runners = Runner.objects.filter(is_named(name) | Q(name=term)).only("max_members")
+    ids: set[UUID] = set()
+    for runner in runners:
+        ids.update(with_members(runner.id) if runner.is_fleet else [runner.id])
+    of_fleets = LedgerRecord.objects.filter(thread__in=Runner.objects.filter(IS_FLEET).values("id"))
+    ids.update(of_fleets.filter(data__was__name=name).values_list("job", flat=True))
+
+    words = [f"runner:{id_}" for id_ in ids]
+    words += [word for word, shown in MACHINES.items() if name.lower() in (word, shown)]
+    condition = Q(actor__in=words) if words else Q()
+    for user in get_user_model()._default_manager.filter(username__iexact=name):
+        condition |= Q(actor=f"user:{user.pk}") | Q(actor__startswith=f"user:{user.pk}{TOKEN}")
+    return condition
 
 
 def _with_tokens(found: dict[str, Actor]) -> dict[str, Actor]:
@@ -67,7 +92,7 @@ def _actor(word: str, kind: str, id_: str, runners: dict[UUID, Actor], users: di
         return runners.get(UUID(id_)) or Actor(f"runner {id_[-12:]} (forgotten)")
     if kind == "user" and id_.isdecimal():
         return Actor(users[int(id_)].get_username() if int(id_) in users else f"user {id_}")
-    return Actor({"reaper": "the reaper", "system": "the server"}.get(word, word))
+    return Actor(MACHINES.get(word, word))
 
 
 def is_uuid(text: str) -> bool:

@@ -40,6 +40,7 @@ from judging.models.submissions import is_private
 from judging.rules.states import Cause, JobState
 from judging.rules.wording import reworded
 from runners.models import Runner
+from runners.silence import is_silent
 
 
 def essence(reason: str) -> str:
@@ -134,6 +135,8 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
         for job in objects:
             job.why = why.get(job.id, [])
             job.pools = list(job.lane.pools)
+            is_held = job.state == JobState.RUNNING and job.outcome is None and job.runner is not None
+            job.is_runner_away = is_held and is_silent(job.runner, now=job.now, granted=job.granted)
         super().prepare_objects(request, objects)
 
     name = get_object_label = column("Job", "queue/job_cell")

@@ -3,7 +3,7 @@
 from typing import Any
 
 from django.contrib import admin
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.http import HttpRequest
 from unfold.contrib.filters.admin import ChoicesDropdownFilter
 
@@ -11,9 +11,9 @@ from config.shared.admin import html
 from config.shared.admin.decorators import column
 from config.shared.admin.filters import MomentFilter, SeenSelectFilter
 from config.shared.admin.options import ReadOnlyAdmin
-from config.shared.admin.search import SearchByIdMixin
+from config.shared.admin.search import SUBMISSION_NUMBER, SearchByIdMixin
 from config.shared.database import Clock
-from judging.admin.actors import actors
+from judging.admin.actors import actors, actors_named
 from judging.ledger.reasons import readable_data
 from judging.markup import pieces
 from judging.models import Job, LeaseToken, LedgerRecord, Submission
@@ -85,15 +85,39 @@ class LedgerRecordAdmin(SearchByIdMixin, ReadOnlyAdmin):
     list_filter: Any = [("type", ChoicesDropdownFilter), ("at", MomentFilter)]
     ordering = ["-id"]
     search_fields = ("thread",)
-    search_help_text = "The id of a thread or a job, or how it begins"
+    search_help_text = "A submission such as s12, a runner, a login, or an id"
     id_name = "thread"
     also_found_by = ("job",)
     when_empty = "The audit log begins with the first submission."
 
     what = column("Record", lambda row: html.named(row.type, f"no. {row.n}"))
     when = column("At", lambda row: html.moment(row.at))
-    who = column("By", lambda row: html.code(row.actor))
-    about = column("Job or row", lambda row: html.short(row.job))
+    who = column("By", lambda row: html.link(row.by.runner, row.by.name) if row.by.runner else row.by.name)
+    about = column("About", lambda row: row.subject or html.code(row.job))
+
+    def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
+        """Name who made each record, and its job or submission."""
+        names, ids = actors(row.actor for row in objects), {row.job for row in objects}
+        jobs = Job.objects.filter(id__in=ids).select_related("submission", "lane__problem")
+        subjects = {job.id: pieces.job_link(job) for job in jobs}
+        for submission in Submission.objects.filter(id__in=ids).exclude(is_private("lane")):
+            subjects[submission.id] = html.link(submission, f"s{submission.number}")
+        for row in objects:
+            row.by, row.subject = names[row.actor], subjects.get(row.job)
+        super().prepare_objects(request, objects)
+
+    def get_search_results(self, request: HttpRequest, queryset: QuerySet[Any], search_term: str) -> tuple[QuerySet[Any], bool]:
+        """Also find the records of a submission, and those that a runner or a person made."""
+        found, _ = super().get_search_results(request, queryset, search_term)
+        term = search_term.strip()
+        if not term:
+            return found, False
+        condition = actors_named(term)
+        # The list shows the problem and the attempt after the number.
+        if named := SUBMISSION_NUMBER.fullmatch(term.split()[0]):
+            jobs = Job.objects.filter(submission__number=int(named[1])).values_list("id", "submission")
+            condition |= Q(job__in={id_ for ids in jobs for id_ in ids})
+        return (found | queryset.filter(condition) if condition else found), False
 
     def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
         readable = Submission.objects.exclude(is_private("lane"))

@@ -42,6 +42,8 @@ class JobDocument(AttemptDocument):
     leaseExpiresAt = Instant(source="lease_until")
     pools = serializers.SerializerMethodField()
     why = serializers.SerializerMethodField()
+    runnerVersion = serializers.SerializerMethodField()
+    compilerVersion = serializers.SerializerMethodField()
     extra = Opaque(source="result.extra", help_text="As its runner reported it.")
     output = Opaque(help_text="Of a run on the channel: `results`, and `error` if it failed. Lists do not tell.")
     outputUnavailable = serializers.BooleanField(source="lacks_output", required=False, help_text="The storage does not answer.")
@@ -51,6 +53,18 @@ class JobDocument(AttemptDocument):
         if not self.context["request"].user.has_perms(READ_REPORT):
             return super().get_reason(job)
         return super().get_reason(job) or getattr(self.judged(job), "failure_reason", "") or None
+
+    def get_runnerVersion(self, job: Job) -> str | None:
+        """The release of the runner that judged it, at that time."""
+        return getattr(self._result(job), "runner_version", "") or None
+
+    def get_compilerVersion(self, job: Job) -> str | None:
+        """The version that this runner had declared for the submission's language."""
+        return getattr(self._result(job), "compiler", "") or None
+
+    def _result(self, job: Job) -> Any:
+        """Return the result, also if its verdict was removed."""
+        return getattr(job, "result", None)
 
     def get_pools(self, job: Job) -> list[str] | None:
         """While it waits: the pools whose runners may take it."""

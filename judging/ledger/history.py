@@ -165,7 +165,9 @@ def _refusal(data: Mapping[str, Scalar]) -> str:
     """Return what was asked under which lease, the verdict it brought, and why not."""
     brought = f" with {data['verdict']!r}" if data.get("verdict") else ""
     why = _WHY.get(str(data.get("why")), str(data.get("why")))
-    return f"Refused its {data.get('asked', 'call')}{brought} under lease {data.get('token')}: {why}. Nothing changed."
+    asked = data.get("asked", "call")
+    call = "report" if asked == "report" else f"call “{asked}”"
+    return f"Refused its {call}{brought} under lease {data.get('token')}: {why}. Nothing changed."
 
 
 def _cause(data: Mapping[str, Scalar]) -> Cause:

@@ -1,5 +1,6 @@
 """Take a runner's report. A verdict ends the job, and an infrastructure failure usually requeues it."""
 
+import json
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime
@@ -28,6 +29,7 @@ from judging.rules.states import OPEN, Cause, JobState, RecordType
 from judging.text import cut, storable
 from judging.transactions import one_read
 from runners.agent.rules.verdicts import known_verdict
+from runners.condition import version_for
 from runners.keys import new_id
 from runners.models import Runner
 
@@ -39,7 +41,14 @@ _INSERT_RESULT = f"""
 INSERT INTO judging_result ({", ".join(str(field.column) for field in _RESULT_FIELDS)})
 VALUES ({", ".join(["%s"] * len(_RESULT_FIELDS))})
 """
-_COUNT_JOB = "UPDATE runners_runner SET jobs_done = jobs_done + 1 WHERE id = %s"
+# It also returns the runner's compilers, and the language in the job's needs (needs.sql).
+# An image brings its own compiler.
+_COUNT_JOB = """
+UPDATE runners_runner SET jobs_done = jobs_done + 1 WHERE id = %s
+RETURNING versions::text, (
+    SELECT split_part(substr(judge_needs(%s), 38), 'MIB', 1) FROM judging_lane l
+    WHERE l.id = %s AND l.problem_type <> 'image@1' AND versions <> '{}')
+"""
 # A runner of another version may know more languages. Its tries as a fallback do not rule out a
 # version: one of the pool's own runners still gets to try.
 _HAS_UNTRIED_VERSION = """
@@ -155,11 +164,12 @@ def take_verdict(locked: LockedThread, row: JobRow, report: Report) -> Reported:
     """Complete a job with the report's verdict. Raises VerdictMissing or VerdictTooLong."""
     verdict = verdict_in(report)
     _attach_files(locked, row, report)
-    answer = _end_job(locked, row, report, verdict=verdict, reason=None)
-    # Update the runner before `write` locks the lane. Every operation locks runners first, so none can deadlock.
+    # This cannot wait for `write`, which may lock the lane. Runners are always locked before lanes.
     with prepared_cursor() as cursor:
-        cursor.execute(_COUNT_JOB, [row.runner])
-    return answer
+        cursor.execute(_COUNT_JOB, [row.runner, row.id, row.lane])
+        versions, language = cursor.fetchone()
+    compiler = version_for(language, json.loads(versions)) if language else ""
+    return _end_job(locked, row, report, verdict=verdict, reason=None, compiler=compiler)
 
 
 def verdict_in(report: Report) -> str:
@@ -233,9 +243,18 @@ def _ask_for_larger_runner(row: JobRow, *, room_mib: int) -> bool:
         return bool(cursor.fetchone()[0])
 
 
-def _end_job(locked: LockedThread, row: JobRow, report: Report, *, verdict: str, reason: str | None) -> Reported:
+def _end_job(
+    locked: LockedThread,
+    row: JobRow,
+    report: Report,
+    *,
+    verdict: str,
+    reason: str | None,
+    compiler: str = "",
+) -> Reported:
     """End a job, and store its result. After a failure, `verdict` is empty and `reason` says why."""
     result = _result_of(row, report, verdict=verdict, at=locked.at)
+    result.compiler = compiler
     # The record holds a digest of the result, so an audit notices if the result is altered later.
     sealed = public_documents(result.documents, result.salt, result.metrics)
     data: dict[str, Scalar] = {

@@ -78,7 +78,7 @@ class ApproveRunnerForm(ConfirmSummaryMixin, ConfirmPasswordMixin, RunnerNameMix
         pools = {pool for runner in earlier for pool in runner.pools}
         label = f"Give it the old runner's pools: {listed(sorted(pools))}" if is_single else "Give each its old runner's pools"
         if reserved := sorted(pools & contests().reserved_pools()):
-            label += f". That includes its place in the reservation of {listed(reserved)}"
+            label += f". That includes its place in the reservation of {listed(reserved)}."
         self.fields["takes_pools"].label = label
         self.fields["takes_pools"].help_text = escape(self.access_in(pools))
         live = [runner for runner in earlier if runner.state != RunnerState.REVOKED]
@@ -277,6 +277,12 @@ class RetagRunnerForm(RetagMixin, RunnerNameMixin, NoteForm):
         """Yield how many runners, what they hold, and how much of what waits they may take now."""
         held = held_by(self.objects).count()
         yield f"{many(len(self.objects), 'runner')}; {many(held, 'job')} being judged now, to be finished first."
+        if len(self.objects) > 1:
+            by_pools = defaultdict(list)
+            for runner in self.objects:
+                by_pools[", ".join(sorted(runner.pools))].append(runner.name)
+            for pools, names in by_pools.items():
+                yield f"Now in {pools}: {listed(names, most=MOST_NAMED)}."
         if waiting := waits.heaps():
             yield f"With their present pools they can take {_share(self.objects, waiting)}."
 

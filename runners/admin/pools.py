@@ -50,7 +50,7 @@ from runners.admin.pool_members import (
     reservation_of,
     runners_of,
 )
-from runners.models import BY_NAME, Pool, Runner, RunnerState, lent_to, pools_of, serves
+from runners.models import BY_NAME, Pool, Runner, RunnerState, lent_to, pools_of, reserved_loans, serves
 
 MOST_WAITING = 20
 HARDWARE = ["architecture", "cpu", "memory_mib", "disk_mib", "network"]
@@ -162,6 +162,7 @@ class PoolAdmin(BaseAdmin):
         add_standing(runners)
         waiting = Job.objects.filter(state=JobState.QUEUED, lane__pools__contains=[pool.name])
         jobs = list(waiting.select_related("lane__problem", "submission", "thread").order_by("priority", "place")[:MOST_WAITING])
+        reserved = reserved_loans().filter(pool=pool.name, runner__state=RunnerState.APPROVED)
         why = waits.why(jobs)
         causes, told = dict.fromkeys(why[job.id][0] for job in jobs), pool.health.status.alert
         return {
@@ -169,7 +170,7 @@ class PoolAdmin(BaseAdmin):
             "pool": pool,
             "runners": runners,
             "reserved": reservation_of(pool.name),
-            "reserved_runners": len(runners) - lent_to(pool.name).count(),
+            "reserved_runners": reserved.count(),
             "is_unused": not runners and not users_of(pool),
             "lent": _names(lent_to(pool.name)),
             "outlook": outlook_of(pool.name, pool.fallback.name) if pool.fallback else None,

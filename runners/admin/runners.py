@@ -165,7 +165,7 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
             form_submit_text="Resume these runners",
         ),
         bulk_message="Resumed {}.",
-        skips=_if_revoked,
+        skips=lambda runner: _if_revoked(runner) or ("" if runner.paused_at else "not paused"),
         takes_list=True,
     )
     def resume(self, request: HttpRequest, runners: list[Runner], form: forms.ResumeRunnerForm) -> list[str]:

@@ -150,7 +150,7 @@ def _demand(request: HttpRequest, forecast: Forecast, need: Need | None, unit: s
 
 def _basis(forecast: Forecast) -> str:
     if forecast.job_seconds is None:
-        return "How much they can judge is not known: no accepted solution was timed lately."
+        return "There is no forecast yet, because no accepted solution was timed lately."
     basis = f"An accepted solution takes {forecast.job_seconds:g} s to judge."
     if forecast.teams:
         rush = many(math.ceil(60 * forecast.teams / RUSH_SECONDS), "submission")

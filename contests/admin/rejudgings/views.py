@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import timedelta
+from functools import cached_property
 from typing import Any
 from urllib.parse import urlencode
 from uuid import UUID
@@ -66,9 +67,23 @@ class ContestRejudgeForm(ReasonForm):
     def is_routine(self) -> bool:
         return True
 
+    @cached_property
+    def preview(self) -> rejudging.Preview:
+        return rejudging.preview(self.obj)
+
+    def get_refusal(self) -> str:
+        if self.obj and self.preview.elsewhere == self.preview.submissions:
+            return "There is nothing to judge again, because another rejudging has all of this. Apply or discard that one first."
+        return ""
+
+    def clean(self) -> Any:
+        if refusal := self.get_refusal():
+            self.add_error(None, refusal)
+        return super().clean()
+
     def get_summary(self) -> Iterator[object]:
         """Yield how many submissions are judged again, and how many not and why."""
-        seen = rejudging.preview(self.obj)
+        seen = self.preview
         yield f"{many(seen.submissions - seen.waiting - seen.elsewhere, 'submission')} will be judged again."
         if seen.waiting:
             yield f"{seen.waiting} left out: they wait to be judged anyway, and get the present tests."

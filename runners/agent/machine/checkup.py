@@ -110,6 +110,13 @@ class Checkup:
                 elif not self._well_file.exists():
                     self._well_file.touch()
 
+    def read_version(self, claim: Claim) -> None:
+        """Read the version of the compiler that a job used, if that is still due."""
+        language = find_language(claim.named_language)
+        if language is not None:
+            with contextlib.suppress(InfrastructureFailure, Interrupted, OSError):
+                self._compilers.read_if_unread(language, self._stop.is_set)
+
     def is_to_blame(self, claim: Claim, used: Collection[str]) -> bool:
         """Check all that a failed job used. Return True if something of the machine is broken."""
         self.check(with_sandbox=True)

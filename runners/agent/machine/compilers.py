@@ -51,6 +51,7 @@ class Compilers:
         for language in _one_of_each_compiler(affected):
             self.try_language(language, cancelled)
             self._untried.append(language)
+            self._unread = [*self._unread, language]
         self._stamps = stamps
 
     def retry_broken(self, cancelled: Cancelled) -> None:
@@ -63,9 +64,8 @@ class Compilers:
     def try_next_untried(self, cancelled: Cancelled) -> bool:
         """Try one more compiler, and read its version. Return False if none was left."""
         # The trials of all libraries take minutes, and the versions need not wait for them.
-        while self._unread:
-            self._read_version(self._unread[0], cancelled)
-            self._unread.pop(0)
+        for unread in self._unread:
+            self._read_version(unread, cancelled)
         if not self._untried:
             self._untried = self._with_changed_library()
         if not self._untried:
@@ -76,6 +76,12 @@ class Compilers:
             self._read_version(language, cancelled)
         self._untried.pop(0)
         return True
+
+    def read_if_unread(self, language: Language, cancelled: Cancelled) -> None:
+        """Read a compiler's version now, if it is still waiting for an idle moment."""
+        for each in self._siblings(language):
+            if each in self._unread:
+                self._read_version(each, cancelled)
 
     def try_language(self, language: Language, cancelled: Cancelled) -> None:
         """Try a language. If it is broken, try the others of its compiler too."""
@@ -123,6 +129,7 @@ class Compilers:
             self.versions = self.versions | {each.id: version for each in self._siblings(language)}
         if (libraries := _listed(language)) is not None:
             self.versions = self.versions | {language.id + LIBRARIES: libraries}
+        self._unread = [each for each in self._unread if each != language]
 
     def _siblings(self, language: Language) -> list[Language]:
         installed = self._tools.toolchains.languages.values()

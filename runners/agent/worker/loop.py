@@ -248,11 +248,19 @@ class Worker:
                 return
             if finished.report.get("infrastructureFailure"):
                 finished = self._examined(claim, finished)
+            else:
+                self._tell_compiler(claim)
             self.phase = Phase.DELIVERING
             kind = self._kinds.by_type.get(claim.problem_type, JobKind)
             place = self._outbox.put(finished) if kind.is_spooled else None
             delivered = self._outbox.send(place, finished, self._courier(keeper))
         _journal(claim, delivered, time.monotonic() - began, finished)
+
+    def _tell_compiler(self, claim: Claim) -> None:
+        """The server keeps the declared version with the verdict. A new or busy runner has not read it yet."""
+        self._checkup.read_version(claim)
+        with contextlib.suppress(AgentError):
+            self._tell_condition()
 
     def _examined(self, claim: Claim, failure: Finished) -> Finished:
         """Check the machine before a failure is reported, or the job could come straight back."""

@@ -2,8 +2,9 @@
 
 import pytest
 
+from contests.access import Feedback
 from contests.models import ContestOptions
-from contests.models.options import ContestKind, Feedback
+from contests.models.options import ContestKind
 from judging import queue
 from judging.alerts.current import current_alerts
 from judging.capacity import waits

@@ -115,6 +115,7 @@ def test_a_member_that_is_broken_from_its_start_says_why_and_claims_nothing(less
 
     assert verdicts(waiting) == ["Accepted"]
     assert LeaseToken.objects.count() == 1
+    assert "3." in Result.objects.get().compiler
 
 
 def test_a_broken_compiler_withdraws_its_language_and_the_problems_that_need_it(lesson, machine):
