@@ -2,6 +2,7 @@
 
 from functools import partial
 
+from django.apps import apps as installed_apps
 from django.db import migrations
 
 
@@ -22,9 +23,10 @@ class Migration(migrations.Migration):
         ("judging", "0037_config_salt"),
         ("auth", "0012_alter_user_first_name_max_length"),
         ("contenttypes", "0002_remove_content_type_name"),
-        # This is the last migration of `contests` that uses the old name.
-        ("contests", "0025_operators_words"),
     ]
+    # This is the last migration of `contests` that uses the old name. The queue also runs without that app.
+    if installed_apps.is_installed("contests"):
+        dependencies.append(("contests", "0025_operators_words"))
 
     operations = [
         migrations.SeparateDatabaseAndState(
