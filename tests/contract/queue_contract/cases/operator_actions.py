@@ -170,6 +170,7 @@ class Operating(Case):
         with refused("runner.lease.stale"):
             renew(queue, late)
         assert claimed(queue, box_2).job == receipt.job
+        assert not queue.job(receipt.job).reason
 
     def test_a_job_that_nobody_holds_cannot_be_given_back(self, queue, lane):
         receipt = queue.submit(lane)
