@@ -54,7 +54,7 @@ def _account(request: HttpRequest, name: str, password: str) -> User:
     key = salted_hmac(__name__, repr((name, password, is_local(request), request.META.get("REMOTE_ADDR"))), algorithm="sha256").hexdigest()
     checked = cache.get(key)
     known = account_named(name) if checked else None
-    if known and known.password == checked and known.is_active:
+    if known and known.password == checked and known.is_active and not known.is_staff:
         return known
     try:
         user = authenticate(request, username=name, password=password)
