@@ -302,7 +302,6 @@ def test_wrong_times_name_their_member(script):
     }
 
 
-@pytest.mark.exhaustive
 def test_the_ranking_has_the_freezes_results_unless_the_public_one_is_asked_for(script):
     assert patch(script, freezeMinutes=250).status_code == 200
     submit(script)
@@ -336,7 +335,6 @@ def test_a_contest_with_submissions_stays(script):
     assert script.delete(ADDRESS).json()["code"] == "row.stillUsed"
 
 
-@pytest.mark.exhaustive
 def test_an_operator_who_may_only_look_changes_nothing(script):
     submit(script)
     judge(script, "Accepted")

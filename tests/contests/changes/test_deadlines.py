@@ -76,7 +76,6 @@ def test_a_problem_that_moves_to_a_pupils_extra_time_names_the_pupil(lesson, tea
     assert form.effects[1:] == [f"The time of Otters for problem A then ends at {new} instead of {old}."]
 
 
-@pytest.mark.exhaustive
 def test_new_minutes_take_the_place_of_all_that_they_cover(lesson, teacher):
     add_part(teacher, "Week 2").send()
     assert OpenForm(teacher, dialog(lesson.otters, "extra-time")).values["part"] == str(week(1).id)
@@ -88,7 +87,6 @@ def test_new_minutes_take_the_place_of_all_that_they_cover(lesson, teacher):
     assert extra_minutes(lesson.otters) == [0, 15]
 
 
-@pytest.mark.exhaustive
 def test_nothing_waits_for_a_disqualified_team_and_the_dialog_says_what_appears(lesson, teacher, clock):
     Activity.objects.update(closes_at=week().closes_at)
     ContestOptions.objects.update(feedback="exam")

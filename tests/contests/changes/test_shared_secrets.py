@@ -81,7 +81,6 @@ def test_opening_the_old_contest_names_the_exam(exam, teacher, how):
     assert effect.startswith(f"Pupils of Spring cup {VERDICTS}")
 
 
-@pytest.mark.exhaustive
 def test_another_class_is_a_leak_only_with_a_pupil_of_both_and_a_colleague_reads_no_title(lesson, teacher):
     other = other_contest(lesson, hours=5)
     share(other)

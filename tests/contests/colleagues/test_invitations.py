@@ -64,7 +64,6 @@ def test_a_link_that_was_withdrawn_or_has_expired_opens_nothing(lesson, client, 
     assert "Ask the teacher for a new one" in words(Client().get(old))
 
 
-@pytest.mark.exhaustive
 def test_one_account_teaches_two_classes_and_loses_each_with_her_links(lesson, client):
     colleague = accepting(invite(client, lesson))
     assert colleague.post(invite(client, other_class()))["Location"] == "/admin/contest/other/"

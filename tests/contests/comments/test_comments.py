@@ -91,7 +91,6 @@ def test_a_comment_that_came_after_the_page_stays_unread(talk):
     assert links(talk.team.get("/contests/cup"), "Read the comment") == [f"{talk.page}#L1"]
 
 
-@pytest.mark.exhaustive
 def test_only_the_team_and_its_jury_read_and_write(talk):
     talk.comment()
     foreign = StaffFactory(username="foreign", role="judge")

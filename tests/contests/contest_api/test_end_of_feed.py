@@ -43,7 +43,6 @@ def test_practice_questions_and_new_colours_send_nothing_after_the_end_of_update
     assert [len(tool.get("clarifications")) for tool in readers] == [2, 1, 2]
 
 
-@pytest.mark.exhaustive
 def test_only_its_team_gets_the_judgement_of_practice(cup, readers, clock):
     thaw(readers, clock)
     sent = cup.judged(cup.ravens, "Wrong answer")
@@ -70,7 +69,6 @@ def test_a_new_reader_gets_the_final_state_last_and_then_nothing(cup, readers, c
     assert late.follow() == []
 
 
-@pytest.mark.exhaustive
 def test_a_correction_opens_the_feed_again_and_brings_what_was_kept_back(cup, readers, clock):
     thaw(readers, clock)
     clarifications.ask(cup.ravens, "Did the Otters copy?", about=None)
@@ -94,7 +92,6 @@ def test_in_the_freeze_a_private_change_does_not_repeat_the_final_state(cup, rea
     assert [changes(tool.follow()) for tool in readers] == [["clarifications"], [], ["submissions", "clarifications"]]
 
 
-@pytest.mark.exhaustive
 def test_a_hidden_scoreboard_keeps_the_feed_open_until_it_is_shown(cup, readers, clock):
     jury, public, _ = readers
     Activity.objects.update(scoreboard_hidden=True)

@@ -12,6 +12,7 @@ from contests.models import PersonalTime
 from contests.schedule.part_changes import GiveExtraTime, SavePart
 from contests.schedule.store import change_times
 from contests.standings.late import LatePenalty
+from tests.factories import RoundFactory
 from tests.support.dialogs import filled
 from tests.support.ledger import equal
 from tests.support.open_forms import OpenForm
@@ -110,3 +111,16 @@ def test_a_pupil_s_timeline_ends_at_the_deadline_and_not_with_late_work(course):
     (end,) = attributes(course.browser(Role.TEAM).get("/contests/cup"), "#timeline .end tspan", "data-time")
 
     assert datetime.fromisoformat(end) == deadline
+
+
+@pytest.mark.parametrize(("days", "nearest"), [((-9, -2, 5), 1), ((-9, -5, 2), 2)])
+def test_the_dialog_proposes_the_week_whose_deadline_is_nearest(course, teacher, days, nearest):
+    now, weeks = database_now(), []
+    course.activity.rounds.update(closes_at=now - timedelta(days=20))
+    for position, ahead in enumerate(days, start=2):
+        deadline = now + timedelta(days=ahead)
+        weeks.append(RoundFactory(activity=course.activity, position=position, closes_at=deadline))
+
+    dialog = teacher.get(f"/admin/contests/participant/{course.ravens.id}/extra-time/")
+
+    assert attributes(dialog, "[name=part] [selected]", "value") == [str(weeks[nearest].id)]

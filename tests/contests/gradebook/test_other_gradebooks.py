@@ -6,7 +6,9 @@ import io
 import pytest
 
 from contests.gradebook.admin import canvas
-from contests.models import Assignment, TeamProfile
+from contests.models import Assignment, Participant, TeamProfile
+from contests.submissions import rulings
+from tests.factories import StaffFactory, logged_in
 from tests.support.reading import links
 
 JURY = "/admin/contest/cup"
@@ -59,3 +61,30 @@ def test_no_title_is_taken_for_an_id_a_total_or_another_column_of_canvas():
     titles = ["Sum (2)", "Sum [2]", "f(2)", "The Final Grade", "Student"]
 
     assert canvas.heading(titles)[5:] == ["Sum [2]", "Sum [2] (problem)", "f(2)", "The Final grade", "Student (problem)"]
+
+
+def test_canvas_gets_one_group_and_still_tells_its_pupil_from_a_namesake(course, teacher, title):
+    namesake = {"first_name": "Ada", "last_name": "Zorn"}
+    TeamProfile.objects.update_or_create(team=course.otters, defaults=namesake)
+    Participant.objects.filter(id=course.ravens.id).update(groups=["7a"])
+
+    table = teacher.get(f"{JURY}/grades.csv?layout=canvas&group=7a").content.decode("utf-8-sig")
+
+    assert list(csv.reader(io.StringIO(table)))[2:] == [
+        ["Zorn, Ada (ravens)", "", "007", "ada@example.org", "7a", "EX"],
+    ]
+
+
+def test_a_disqualified_pupil_gets_no_points_in_any_layout(course, teacher, title):
+    rulings.disqualify(course.otters.id, by="user:1", reason="Copied.")
+
+    assert table_behind(teacher, "CSV")[1][6:] == ["", "", "", "disqualified"]
+    assert table_behind(teacher, "Canvas")[2] == ["Otters", "", "", "", "", ""]
+
+
+def test_the_right_to_see_submissions_does_not_open_the_schools_list(course):
+    rights = ["contests.view_activity", "judging.view_submission"]
+    juror = logged_in(StaffFactory(permissions=rights))
+    assert juror.get(f"{JURY}/submissions/").status_code == 200
+    for download in ("grades.csv", "grades.csv?layout=canvas"):
+        assert juror.get(f"{JURY}/{download}").status_code == 403

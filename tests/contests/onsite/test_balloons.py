@@ -3,7 +3,9 @@
 import pytest
 
 from contests.models import ContestOptions
+from contests.onsite import balloons
 from contests.schedule import prepare
+from contests.submissions import rulings
 from tests.factories import StaffFactory, logged_in
 from tests.support.reading import texts, words
 
@@ -43,3 +45,21 @@ def test_a_director_lets_balloons_go_on_and_none_is_called_wrong_after_they_stop
     ContestOptions.objects.update(balloons_in_freeze=False)
 
     assert "Otters" not in words(helper.get(PAGE))
+
+
+@pytest.mark.gate
+def test_a_balloon_does_not_tell_of_a_verdict_by_hand_at_the_freezes_instant(still_clock, cup):
+    cup.at("running")
+    cup.judged(cup.ravens, "Accepted")
+    still_clock.forward(hours=1)
+    by_hand = {"verdict": "Accepted", "points": [], "max_score": None}
+    by_hand |= {"by": "user:1", "reason": "The checker is wrong."}
+    rulings.set_verdict(cup.judged(cup.otters, "Wrong answer").id, **by_hand)
+    still_clock.forward(hours=2)
+    rulings.set_verdict(cup.judged(cup.ravens, "Wrong answer").id, **by_hand)
+    still_clock.forward(minutes=1)
+
+    due = balloons.balloons_of(cup.activity, now=still_clock.now())
+
+    marks = [(one.team.name, one.is_first, one.by_hand) for one in due]
+    assert marks == [("Ravens", True, False), ("Otters", False, True)]

@@ -181,7 +181,6 @@ def register(client):
     return client.post("/join", {"code": CODE, "name": "Heron", "username": "heron", "password1": password, "password2": password})
 
 
-@pytest.mark.exhaustive
 def test_the_joining_code_gives_a_place_for_practice_and_none_in_the_contest(finished, newcomer, client):
     ContestOptions.objects.update(joining_code=CODE)
     assert "Join with a code" in words(client.get("/login"))

@@ -93,7 +93,6 @@ def test_the_jury_is_told_that_only_accepted_passes_a_test(course):
     assert "These verdicts count as failures: failed, passed." in jury_page(course, claim)
 
 
-@pytest.mark.exhaustive
 def test_a_rejection_after_the_solution_costs_no_penalty(course):
     claims = []
     for text, verdict in (("a", "Wrong answer"), ("b", "Accepted"), ("c", "Wrong answer")):

@@ -68,7 +68,6 @@ def test_a_file_that_nobody_would_get_is_named(course):
     assert not Assignment.objects.get().statement_pdfs.exists()
 
 
-@pytest.mark.exhaustive
 def test_an_import_brings_type_configuration_points_and_downloads(course):
     upload(course, HANDOUT)
     Assignment.objects.update(points=12)
@@ -84,7 +83,6 @@ def test_an_import_brings_type_configuration_points_and_downloads(course):
     assert "Not in the ZIP" not in preview
 
 
-@pytest.mark.exhaustive
 def test_an_import_keeps_hidden_messages_and_zero_points(course):
     course.drop(package=SimpleUploadedFile("sum.zip", archive(problem("Sum"))))
     Problem.objects.update(shows_messages=False)
@@ -98,7 +96,6 @@ def test_an_import_keeps_hidden_messages_and_zero_points(course):
     assert [one.points for one in found] == [0, 100, 100]
 
 
-@pytest.mark.exhaustive
 def test_a_drop_keeps_hidden_messages(course):
     listing = json.dumps([{"id": "sum", "label": "B", "assize_hides_messages": True}])
     files = {"problems.json": listing, "problems/sum/sum.zip": archive(problem("Sum"))}
@@ -200,14 +197,12 @@ def judged_page(course, level, **report):
     return reverse("submission_page", args=["course", course.judge(**report)["submissionId"]])
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("verdict", ["Wrong answer", "Accepted", "Compilation error"])
 def test_an_exam_shows_the_compilers_message_only_with_its_error(course, verdict):
     page = judged_page(course, Feedback.EXAM, verdict=verdict, props={"compilation": {"log": "expected 42"}})
     assert ("expected 42" in words(course.team.get(page))) == (verdict == "Compilation error")
 
 
-@pytest.mark.exhaustive
 def test_a_stored_problem_and_one_that_hides_output_show_no_message(course):
     tests = [{"name": "<b>adds", "verdict": "wrong answer\n", "message": "expected 42", "score": 1, "max_score": 2}]
     props = with_named_tests({}, tests, "expected 43")

@@ -238,7 +238,6 @@ def test_participants_read_it_byte_for_byte_and_nobody_else_does(contest, studen
     assert student.get(f"{API}/activities/nothing/publications").status_code == 404
 
 
-@pytest.mark.exhaustive
 def test_an_operator_publishes_in_the_admin_and_downloads_it(contest, admin, judged):
     dialog = words(admin.get(f"/admin/contests/activity/{contest.activity.id}/publish/"))
     post(admin, contest)

@@ -164,7 +164,6 @@ def test_a_disqualified_team_reads_why_and_leaves_the_scoreboard(cup, pages):
     assert "Two computers" in own.text
 
 
-@pytest.mark.exhaustive
 def test_only_a_team_that_started_its_window_is_told_results_and_announcements(cup, pages):
     cup.use_windows(30, started=(cup.otters,))
     waiting = [pages.add("/scoreboard"), pages.add("/scoreboard", cup.ravens), pages.add("", cup.ravens)]

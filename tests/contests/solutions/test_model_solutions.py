@@ -51,7 +51,6 @@ def reads_solution(pupil) -> bool:
     return "<b>gerbil</b>" in words(answer)
 
 
-@pytest.mark.exhaustive
 def test_the_switch_asks_first_and_then_shows_the_solution(teacher, pupil):
     form = OpenForm(teacher, SETTINGS)
 
@@ -75,7 +74,6 @@ def test_it_waits_for_another_pupil_and_for_a_later_week_with_the_same_problem(c
     assert not reads_solution(pupil)
 
 
-@pytest.mark.exhaustive
 def test_each_extension_warns_after_it_was_read(contest, teacher, pupil):
     ContestOptions.objects.update(model_solutions=True)
     assert reads_solution(pupil)

@@ -182,7 +182,6 @@ def test_while_the_judges_maxima_agree_points_by_hand_change_nothing_for_others(
     assert as_others_are_graded(play, own) == before
 
 
-@pytest.mark.exhaustive
 def test_a_bonus_leaves_the_exported_maximum_and_lets_full_points_solve(transactional_db):
     play = Play(Scoring.BEST)
     third = factories.ParticipantFactory(activity=play.contest)

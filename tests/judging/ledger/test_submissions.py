@@ -30,7 +30,7 @@ def sent(one_problem):
 NOT_COVERED = {"judging_ticket.id", "judging_submissionfile.id", "judging_submissionfile.position"}
 
 
-@pytest.mark.exhaustive
+@pytest.mark.gate
 def test_every_column_of_what_was_sent_is_compared(sent, subtests):
     tables = ("judging_submission", "judging_ticket", "judging_submissionfile")
     columns = [(table, column) for table in tables for column in columns_of(table) if f"{table}.{column}" not in NOT_COVERED]
