@@ -69,6 +69,7 @@ def test_a_new_reader_gets_the_final_state_last_and_then_nothing(cup, readers, c
     assert late.follow() == []
 
 
+@pytest.mark.exhaustive
 def test_a_correction_opens_the_feed_again_and_brings_what_was_kept_back(cup, readers, clock):
     thaw(readers, clock)
     clarifications.ask(cup.ravens, "Did the Otters copy?", about=None)

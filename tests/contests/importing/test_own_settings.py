@@ -113,6 +113,7 @@ def test_a_class_has_the_same_rules_after_export_and_import(db):
     assert [one["code_limit"] for one in problems] == [8, 8]
 
 
+@pytest.mark.exhaustive
 def test_the_weeks_move_with_the_start_and_a_second_import_adds_none(db):
     school = Course()
     source = with_two_weeks(school)
