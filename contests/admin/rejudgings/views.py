@@ -76,11 +76,6 @@ class ContestRejudgeForm(ReasonForm):
             return "There is nothing to judge again, because another rejudging has all of this. Apply or discard that one first."
         return ""
 
-    def clean(self) -> Any:
-        if refusal := self.get_refusal():
-            self.add_error(None, refusal)
-        return super().clean()
-
     def get_summary(self) -> Iterator[object]:
         """Yield how many submissions are judged again, and how many not and why."""
         seen = self.preview

@@ -341,6 +341,18 @@ def test_a_second_rejudging_leaves_out_what_the_first_has_and_is_listed_above_it
     assert listed.index("a new checker") < listed.index("test 2 was wrong")
 
 
+def test_no_button_is_offered_when_another_rejudging_has_everything(cup, jury):
+    cup.judged(cup.ravens, "Wrong answer")
+    address = "/admin/contest/cup/rejudge/?problem=A"
+    assert "Judge it again" in words(jury.get(address))
+
+    jury.post(address, {"reason": "test 2 was wrong", "aside": "on"})
+
+    asked = words(jury.get(address))
+    assert "There is nothing to judge again" in asked
+    assert "Judge it again" not in asked
+
+
 def test_only_who_may_rejudge_can(cup, jury):
     cup.judged(cup.ravens, "Wrong answer")
     looks = logged_in(StaffFactory(permissions=["judging.view_submission"]))
