@@ -39,6 +39,8 @@ NOT_COMPARED = {
     "runners_nonce",
     "django_session",
     "procrastinate_events",
+    # A process notes a visit only every ten minutes, also if the tables were put back.
+    "contests_loginaddress",
 }
 CHANCE_COLUMNS = {
     # They follow from sequences, which a rollback does not undo.
