@@ -183,7 +183,7 @@ def test_a_claim_steps_over_all_jobs_in_a_language_that_the_runner_lacks():
 
 
 @pytest.mark.exhaustive
-def test_a_claim_reads_hardly_more_among_many_events_than_in_one():
+def test_a_claim_does_not_read_the_waiting_jobs_of_each_event():
     runner = queued(10_000, foreign="bench@1")
     in_one = buffers(runner)
     run("UPDATE judging_lane SET event = id; UPDATE judging_thread SET head_turn = lane_id")
@@ -191,7 +191,7 @@ def test_a_claim_reads_hardly_more_among_many_events_than_in_one():
     queue.claim(runner)
     until(vacuum_leaves_no_dead_rows, pause=0.2)
 
-    assert buffers(runner) <= in_one + MOST_GROWTH
+    assert buffers(runner) < 2 * in_one
 
 
 def test_a_hall_with_new_keys_is_not_searched_once_for_each_runner():

@@ -53,7 +53,7 @@ class Progress:
             return
         runner = self.twins.make("runner", **ABLE)
         forwarder = self.twins.make("runner", external=True, **ABLE)
-        flooded = self.twins.make("lane", priority=level)
+        flooded = self.twins.make("lane", priority=level, event=3)
         rival: Id = None
         bound = self.most_claims()
         for _ in range(bound):
