@@ -24,6 +24,8 @@ def on_database(still_clock, monkeypatch):
     """Return a function that gives a machine its clock."""
     # The model does not know when a sweep pauses a failing runner. tests/judging/queue has the tests of that.
     monkeypatch.setattr("judging.startup.pause_failing", lambda: 0)
+    # Nor does it know the rejudgings that a new version begins by itself.
+    monkeypatch.setattr("contests.submissions.rejudge_outdated.MOST_LANES", 0)
     # Hypothesis would make two of three examples by repeating a part of the one before. New ones find more in the same time.
     monkeypatch.setattr(ConjectureRunner, "generate_mutations_from", lambda *_: None)
     return lambda rules: type(rules.__name__, (rules,), {"clock": still_clock})
