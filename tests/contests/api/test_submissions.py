@@ -346,10 +346,10 @@ def test_a_key_that_is_too_long_is_refused(contest, student):
 
 @pytest.mark.parametrize("limit", [None, 1])
 def test_a_form_sent_many_times_at_once_under_one_key_is_one_submission(contest, limit):
-    Assignment.objects.update(submission_limit=limit)
     user = account("hasty")
     student = logged_in(user)
     student.post(f"{contest.url}/enrolment")
+    Assignment.objects.update(submission_limit=limit)
     sent = {**program(), "headers": {"Idempotency-Key": "k"}}
 
     answers = at_once(user, lambda client: client.post(contest.sending, **sent))
