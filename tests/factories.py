@@ -18,14 +18,16 @@ from django.contrib.auth.models import Group, Permission, User
 from django.core.files.base import ContentFile
 from django.core.files.storage import default_storage
 from django.test import Client
-from factory import LazyAttribute, List, SelfAttribute, Sequence, SubFactory, Trait, post_generation
+from factory import LazyAttribute, LazyFunction, List, SelfAttribute, Sequence, SubFactory, Trait, post_generation
 from factory.django import DjangoModelFactory, Password
 
 from contests.models import Activity, Operator, Organization, Participant, Round
 from judging import queue
 from judging.files import blob_name
 from judging.models import Lane, Problem, ProblemVersion, StoredFile
+from judging.models.submissions import RUNS_TURN
 from judging.queue import NewSubmission, Receipt, SourceFile
+from judging.rules.states import Priority
 from runners import authentication, keys
 from runners.agent import VERSION
 from runners.models import Pool, Runner
@@ -160,6 +162,11 @@ class PoolFactory(DjangoModelFactory):
     name = Sequence(lambda n: f"pool-{n}")
 
 
+def turns_from_the_start() -> dict[str, str]:
+    """A new runner begins with a random event. With these turns it begins with the oldest, so a test does the same each time."""
+    return {f"{priority.value}{circle}": str(RUNS_TURN) for priority in Priority for circle in ("", " runs", " fallback")}
+
+
 class RunnerFactory(DjangoModelFactory):
     """A runner that waits for approval. It has no private key: use pending_box() or box() if it must sign."""
 
@@ -171,6 +178,7 @@ class RunnerFactory(DjangoModelFactory):
     fingerprint = LazyAttribute(lambda runner: keys.fingerprint(runner.public_key))
     problem_types = List([STANDARD_IO])
     version = VERSION
+    turns = LazyFunction(turns_from_the_start)
 
 
 @dataclass(frozen=True, slots=True)
@@ -282,6 +290,7 @@ def box(**declared: object) -> Box:
     """An approved runner with a live token; `declared` is pending_box's. Needs a transactional test database."""
     pending = pending_box(**declared)
     queue.approve(pending.id)
+    Runner.objects.filter(id=pending.id).update(turns=turns_from_the_start())
     return Box(Runner.objects.get(id=pending.id), pending.key, new_token(pending))
 
 

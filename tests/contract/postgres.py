@@ -71,7 +71,7 @@ class PostgresStore:
         return lane.id
 
     def runner(self, *, types=("standard-io@1",), external=False, tags=(), approved=True) -> UUID:
-        row = RunnerFactory(name="box", problem_types=list(types), external=external, tags=list(tags))
+        row = RunnerFactory(name="box", problem_types=list(types), external=external, tags=list(tags), turns={})
         if approved:
             queue.approve(row.id)
         return row.id

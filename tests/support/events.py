@@ -50,6 +50,6 @@ class Event:
 def numbered_runner(number: int, **fields) -> UUID:
     """Return a runner for submissions and runs. Its number fixes where it starts in a circle."""
     types = [factories.STANDARD_IO, RUN_TYPE]
-    runner = factories.RunnerFactory(id=UUID(int=number), problem_types=types, **fields)
+    runner = factories.RunnerFactory(id=UUID(int=number), problem_types=types, turns={}, **fields)
     queue.approve(runner.id)
     return runner.id
