@@ -167,7 +167,8 @@ def take_verdict(locked: LockedThread, row: JobRow, report: Report) -> Reported:
     # This cannot wait for `write`, which may lock the lane. Runners are always locked before lanes.
     with prepared_cursor() as cursor:
         cursor.execute(_COUNT_JOB, [row.runner, row.id, row.lane])
-        versions, language = cursor.fetchone()
+        # A runner can be forgotten while its output from the channel waits to be processed.
+        versions, language = cursor.fetchone() or ("{}", None)
     compiler = version_for(language, json.loads(versions)) if language else ""
     return _end_job(locked, row, report, verdict=verdict, reason=None, compiler=compiler)
 

@@ -37,6 +37,7 @@ SELECT id, name FROM ({_HELD_BACK}) u, judge_held_back(u.id) versions WHERE EXIS
 # At least half of the connected runners must stay, because a fault that most of them show is not
 # one machine's fault. Others must also be able to take the runner's work: its lanes, the jobs that
 # wait for it, and the kinds of job that it has lately claimed.
+# Work in a paused pool is not its work.
 _CAN_BE_SPARED = """
 SELECT 2 * (count(paused_at) + 1) <= count(*) AND NOT EXISTS (
     SELECT FROM (SELECT id, '' FROM judging_lane
@@ -44,7 +45,8 @@ SELECT 2 * (count(paused_at) + 1) <= count(*) AND NOT EXISTS (
         UNION (SELECT j.lane_id, judge_needs(j.id) FROM judging_delivery d JOIN judging_job j ON j.id = d.job_id
             WHERE d.runner_id = %(runner)s ORDER BY d.claimed_at DESC LIMIT 50)) work (lane, needs),
         judge_runners_for(lane, needs) u
-    WHERE u.id = %(runner)s AND u.fits = 'yes' AND NOT judge_has_stand_in(u.id, lane, needs, %(seen)s::interval))
+    WHERE u.id = %(runner)s AND u.fits = 'yes' AND NOT u.paused
+        AND NOT judge_has_stand_in(u.id, lane, needs, %(seen)s::interval))
 FROM runners_runner WHERE state = 'approved' AND last_seen_at > (SELECT judge_now()) - %(seen)s::interval
 """
 

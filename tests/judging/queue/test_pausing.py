@@ -10,11 +10,13 @@ from django.db import connections
 
 from judging import queue
 from judging.alerts.current import current_alerts
+from judging.channel.messages import Iteration, document
 from judging.models import Job, Problem
 from judging.queue import ClaimedJob, Nothing, Report
 from judging.queue.claim import waits_for
+from judging.queue.runners.pools import pause_pool
 from runners.authentication import Bearer, seen
-from runners.models import Runner
+from runners.models import Pool, Runner
 from tests import factories
 from tests.support.channel import outcome_of
 from tests.support.dialogs import filled
@@ -335,3 +337,28 @@ def test_a_runner_of_another_version_is_asked_before_a_job_is_given_up_as_unjudg
 
     assert (given_up.state, Job.objects.get(id=known).state) == ("failed", "completed")
     assert Job.objects.get(id=nowhere).reason == "Cannot be judged: This runner knows no Zig."
+
+
+def test_a_paused_pool_keeps_no_broken_runner_at_work(one_problem, boxes):
+    one_problem.other_lane(pools=["lab"])
+    for box in boxes[:2]:
+        queue.retag(box, tags=["default", "lab"])
+    pause_pool(Pool.objects.get(name="lab"), reason="")
+    for _ in range(3):
+        fail(one_problem, boxes[0], judged_by=boxes[1])
+
+    queue.sweep()
+
+    assert paused() == ["box 0"]
+
+
+def test_the_stored_output_of_a_forgotten_runner_gives_its_verdict(one_problem, boxes):
+    one_problem.submit(author=uuid4())
+    job = queue.claim_on_channel(boxes[0]).row.id
+    outcome = outcome_of(job, boxes[0], document([Iteration(0, '{"verdict": "Accepted"}')]))
+    queue.revoke(boxes[0], by="user:1", reason="")
+    queue.forget(boxes[0])
+
+    queue.process(outcome)
+
+    assert Job.objects.get(id=job).state == "completed"
