@@ -1,4 +1,4 @@
-"""Store each reserved runner as a loan. A runner that was forgotten has nothing to get back."""
+"""Store each reserved runner as a loan. One that has left the reserved pool stays where it is."""
 
 from django.db import migrations
 
@@ -8,6 +8,7 @@ SELECT u.id, r.pool, coalesce(nullif(k.tags_before, '{}'), '{default}')
 FROM contests_reservedrunner k
 JOIN contests_reservation r ON r.id = k.reservation_id
 JOIN runners_runner u ON u.id = k.runner
+WHERE r.pool = ANY (u.tags)
 ON CONFLICT (runner_id, pool) DO UPDATE SET pools_before = excluded.pools_before
 """
 FROM_LOANS = """

@@ -8,7 +8,7 @@ from django.db import connection
 
 from contests.models import Activity
 from contests.pools import reservation
-from runners.models import Runner
+from runners.models import Loan, Runner
 from tests.support.releases import THIRD, restored, using
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -24,7 +24,9 @@ room AS (
     SELECT gen_random_uuid(), id, 'room', '{hall}' FROM contest RETURNING id),
 kept AS (
     INSERT INTO contests_reservedrunner (reservation_id, runner, tags_before)
-    SELECT room.id, unnest(ARRAY[runner.id, %(forgotten)s]), '{hall,lab}' FROM room, runner)
+    SELECT room.id, unnest(ARRAY[runner.id, moved.id, %(forgotten)s]), '{hall,lab}'
+    FROM room, runner, runners_runner moved
+    WHERE moved.id = (SELECT id FROM runners_runner WHERE id <> runner.id ORDER BY id LIMIT 1))
 SELECT runner.id, contest.id FROM runner, contest
 """
 
@@ -36,6 +38,7 @@ def test_a_reserved_runner_and_its_contest_return_to_their_pools():
             runner, contest = cursor.fetchone()
 
         call_command("migrate", verbosity=0)
+        assert [loan.runner_id for loan in Loan.objects.filter(pool="room")] == [runner]
         reservation.give_back(contest)
 
         assert Runner.objects.get(id=runner).tags == ["hall", "lab"]
