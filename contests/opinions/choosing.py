@@ -35,8 +35,12 @@ LATE_COMMIT = timedelta(minutes=1)
 """A verdict can become visible some time after its job's `finished_at`."""
 
 # A runner may repeat its own verdict also if it gave that as a fallback, or has left the pool since.
+# That exception ends while one of its pools, or one of the lane's, is paused.
 _FITS = """
-EXISTS (SELECT FROM judging_job j, judge_runners_for(j.lane_id, judge_needs(j.id), p_any_pool => judging_result.runner_id = %s) u
+EXISTS (SELECT FROM judging_job j JOIN judging_lane l ON l.id = j.lane_id,
+    LATERAL (SELECT l.pools || %s::varchar[] AS pools) involved,
+    judge_runners_for(j.lane_id, judge_needs(j.id), p_any_pool => judging_result.runner_id = %s
+        AND judge_open_pools(involved.pools) @> involved.pools) u
     WHERE j.id = judging_result.job_id AND u.id = %s AND u.approved AND NOT u.paused AND u.fits = 'yes'
         AND j.id = (SELECT job_id FROM contests_contestsubmission WHERE id = j.submission_id) OFFSET 0)
 """
@@ -110,7 +114,7 @@ def _judgeable_by(runner: Runner, *, only_own: bool) -> QuerySet[Result]:
     """Return the teams' verdicts that count, that a sound runner would give again, and that this one may check."""
     rejudged = Job.objects.filter(submission=OuterRef("submission"), finished_at=None)
     results = Result.objects.filter(
-        RawSQL(_FITS, [runner.id, runner.id], BooleanField()),
+        RawSQL(_FITS, [list(runner.pools), runner.id, runner.id], BooleanField()),
         ~Q(verdict_check__distrusted__contains=[runner.id]),
         ~Exists(rejudged),
         ~LIMITS_CHANGED,

@@ -18,6 +18,7 @@ from judging.queue.runners.fallbacks import name_fallback
 from judging.queue.runners.loans import Move, plan_return, return_runners
 from judging.queue.runners.locks import runners_lock
 from judging.queue.runners.operations import retag_runners
+from judging.queue.runners.pools import resume_pool
 from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState, pools_of, reserved_loans, tags_of
 from runners.registration import clean_tags
 
@@ -49,9 +50,11 @@ def reserve(activity: UUID, *, runners: Sequence[UUID], pool: str, fallback: str
         _must_be_free(runners, names[0])
         retag_runners(dict.fromkeys(runners, names))
         retag_activity(activity, pools=names)
-        # An unused pool of this name can still have a fallback from earlier.
+        # An unused pool of this name can still have a fallback or a pause from earlier.
         if fallback or is_new:
             name_fallback(names[0], fallback)
+        if is_new:
+            resume_pool(Pool.objects.get(name=names[0]))
     return reservation
 
 

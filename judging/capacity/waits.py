@@ -184,6 +184,8 @@ def _wait_of(answer: _Answer, groups: Sequence[RunnerGroup]) -> Wait:
 def _candidates(answer: _Answer, groups: Sequence[RunnerGroup]) -> Iterator[Candidate]:
     wanted = frozenset(answer.features or ()) - {TESTS_TO_GENERATE}
     for group in groups:
+        if group.open_pools.isdisjoint(answer.pools):
+            continue
         runner = group.sample
         fits = answer.fits.get(str(runner.kind))
         if fits and not has_stopped_asking(runner) and (large := group.with_room(answer.least_room)):

@@ -169,7 +169,7 @@ class Strength:
 
 @dataclass(frozen=True, slots=True)
 class Candidate:
-    """Equal runners that match the lane.
+    """Equal runners that match the lane through a pool that is not paused.
 
     `fits` is the answer of `judge_fits`. `counted` names the fields of `Strength` in which they
     count.
@@ -211,7 +211,7 @@ class Wait:
     def reasons(self, in_thread: Obstacle | None = None) -> list[Why]:
         """Return every reason for the wait. The one to fix first comes first."""
         found = [*self.lasting, *filter(None, [in_thread])]
-        if self.able.connected and not self.able.idle and Obstacle.POOL_PAUSED not in found:
+        if self.able.connected and not self.able.idle:
             found.append(Obstacle.ALL_BUSY)
         elif self.able.at_zero and not self.able.connected and not self.lasting:
             found.append(Obstacle.STARTING)

@@ -18,8 +18,9 @@ from judging.admin.dashboard import address_of
 from judging.alerts.current import current_alerts
 from judging.models import Job, Rejudging
 from judging.queue.exclude import exclude
+from judging.queue.runners.pools import pause_pool, resume_pool
 from judging.verification.start import Wanted
-from runners.models import Runner
+from runners.models import Pool, Runner
 from tests import factories
 from tests.support.colleagues import accepting, invite
 from tests.support.dialogs import filled
@@ -416,3 +417,16 @@ def test_a_tie_from_before_a_new_limit_advises_a_rejudge(opinion_site, jury, clo
     queue.rejudge(sent.id, by="user:1", reason="disputed")
     sound.judge()
     assert not alerts()
+
+
+def test_a_runner_repeats_no_verdict_of_its_own_in_a_paused_pool(opinion_site):
+    liar = opinion_site.runner("liar", accept_all)
+    opinion_site.judged(liar, "wrong")
+    opinion_site.idle(opinion_site.runner("hall-1"))
+    pool = Pool.objects.get(name="default")
+
+    pause_pool(pool, reason="")
+    assert liar.ask() is None
+
+    resume_pool(pool)
+    assert liar.ask()
