@@ -123,6 +123,8 @@ def _run(asked: argparse.Namespace) -> int:
         raise Unavailable(f"--exit-when-idle {asked.exit_when_idle} leaves no time to claim a job", "give 1 or more seconds")
     if asked.max_jobs is not None and asked.max_jobs < 1:
         raise Unavailable(f"--max-jobs {asked.max_jobs} allows no job", "give 1 or more")
+    if asked.max_jobs is not None and asked.self_update:
+        raise Unavailable("--self-update would restart the count of --max-jobs", "leave one out")
     if asked.fleet_token is not None:
         read_fleet_token(asked.fleet_token)  # A missing file is refused now, not after the sandbox's checks.
     _check_channel_options(asked)

@@ -31,3 +31,13 @@ def test_a_runner_with_two_of_eight_cores_and_no_pip(monkeypatch, caplog, tmp_pa
     assert status == 0
     assert warning in caplog.text
     assert len(caplog.records) == (1 if warning else 0)
+
+
+def test_a_limit_of_jobs_is_refused_together_with_updates(monkeypatch, capsys, caplog, tmp_path):
+    monkeypatch.setattr(cli, "set_up_logging", lambda: None)
+    monkeypatch.setattr(cli.agent, "run", lambda _: 0)
+    options = ["--transport", "channel", "--self-update", "--max-jobs", "2"]
+
+    assert cli.main(["run", "--server", "https://127.0.0.1", "--state", str(tmp_path), *options]) != 0
+
+    assert "would restart the count of --max-jobs" in caplog.text + capsys.readouterr().err
