@@ -10,7 +10,7 @@ from django.contrib.auth import get_user_model
 from django.db.models import OuterRef, Q, Subquery
 
 from config.shared.admin.search import is_named
-from judging.ledger.covered import FLEET_MEMBER
+from judging.ledger.covered import FLEET, FLEET_MEMBER, FLEET_TOKEN
 from judging.models import ApiToken, LedgerRecord
 from judging.rules.states import RecordType
 from runners.models import IS_FLEET, Runner
@@ -18,6 +18,8 @@ from runners.models import IS_FLEET, Runner
 TOKEN = ":token:"
 MACHINES = {"reaper": "the reaper", "system": "the server"}
 FORGOTTEN = re.compile(r"runner ([0-9a-f]{12})")
+DELETED_USER = re.compile(r"^user ([0-9]+)$")
+OF_FLEET = (FLEET.name, FLEET_TOKEN.name)
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,10 +43,22 @@ def actors(words: Iterable[str]) -> dict[str, Actor]:
     return found | _with_tokens(found)
 
 
+def runner_in(record: LedgerRecord) -> str:
+    """Return the fleet or member that a record is about, written as an actor. It can be empty."""
+    table = record.data.get("table")
+    if table == FLEET_MEMBER.name:
+        return f"runner:{record.job}"
+    return f"runner:{record.thread}" if table in OF_FLEET else ""
+
+
 def actors_named(term: str) -> Q:
-    """Return the condition that a record's actor is shown with this name. It is empty if none is."""
+    """Return the condition that a record's actor, fleet or member is shown with this name.
+
+    It is empty if none is.
+    """
     if forgotten := FORGOTTEN.fullmatch(term.removesuffix(" (forgotten)")):
-        return Q(actor__startswith="runner:", actor__endswith=forgotten[1])
+        by_it = Q(actor__startswith="runner:", actor__endswith=forgotten[1])
+        return by_it | Q(data__table__in=OF_FLEET, thread__endswith=forgotten[1])
     # Brackets after a name hold its token or its former fleet.
     name = term.partition(" (")[0]
     runners = Runner.objects.filter(is_named(name) | Q(name=term)).only("max_members")
@@ -57,8 +71,11 @@ def actors_named(term: str) -> Q:
     words = [f"runner:{id_}" for id_ in ids]
     words += [word for word, shown in MACHINES.items() if name.lower() in (word, shown)]
     condition = Q(actor__in=words) if words else Q()
-    for user in get_user_model()._default_manager.filter(username__iexact=name):
-        condition |= Q(actor=f"user:{user.pk}") | Q(actor__startswith=f"user:{user.pk}{TOKEN}")
+    if ids:
+        condition |= Q(job__in=ids) | Q(thread__in=ids)
+    users = [user.pk for user in get_user_model()._default_manager.filter(username__iexact=name)]
+    for user in [*users, *DELETED_USER.findall(name)]:
+        condition |= Q(actor=f"user:{user}") | Q(actor__startswith=f"user:{user}{TOKEN}")
     return condition
 
 

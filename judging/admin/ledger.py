@@ -13,15 +13,19 @@ from config.shared.admin.filters import MomentFilter, SeenSelectFilter
 from config.shared.admin.options import ReadOnlyAdmin
 from config.shared.admin.search import SUBMISSION_NUMBER, SearchByIdMixin
 from config.shared.database import Clock
-from judging.admin.actors import actors, actors_named
+from judging.admin.actors import Actor, actors, actors_named, runner_in
 from judging.ledger.reasons import readable_data
 from judging.markup import pieces
 from judging.models import Job, LeaseToken, LedgerRecord, Submission
-from judging.models.submissions import is_private
+from judging.models.submissions import PRIVATE_WORK, is_private
 from judging.rules.states import OF_ROWS, OF_SUBMISSIONS
 
 STILL_HELD, LOST = "held", "lost"
 ENDINGS = ("reported", "released", "expired", "requeued", "failed", "cancelled")
+
+
+def _linked(actor: Actor) -> str:
+    return html.link(actor.runner, actor.name) if actor.runner else actor.name
 
 
 class OutcomeFilter(admin.SimpleListFilter):
@@ -92,22 +96,25 @@ class LedgerRecordAdmin(SearchByIdMixin, ReadOnlyAdmin):
 
     what = column("Record", lambda row: html.named(row.type, f"no. {row.n}"))
     when = column("At", lambda row: html.moment(row.at))
-    who = column("By", lambda row: html.link(row.by.runner, row.by.name) if row.by.runner else row.by.name)
+    who = column("By", lambda row: _linked(row.by))
     about = column("About", lambda row: row.subject or html.code(row.job))
 
     def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
-        """Name who made each record, and its job or submission."""
-        names, ids = actors(row.actor for row in objects), {row.job for row in objects}
+        """Name who made each record, and its job, submission, fleet or member."""
+        names = actors(word for row in objects for word in (row.actor, runner_in(row)))
+        ids = {row.job for row in objects}
         jobs = Job.objects.filter(id__in=ids).select_related("submission", "lane__problem")
         subjects = {job.id: pieces.job_link(job) for job in jobs}
         for submission in Submission.objects.filter(id__in=ids).exclude(is_private("lane")):
             subjects[submission.id] = html.link(submission, f"s{submission.number}")
         for row in objects:
             row.by, row.subject = names[row.actor], subjects.get(row.job)
+            if runner := runner_in(row):
+                row.subject = _linked(names[runner])
         super().prepare_objects(request, objects)
 
     def get_search_results(self, request: HttpRequest, queryset: QuerySet[Any], search_term: str) -> tuple[QuerySet[Any], bool]:
-        """Also find the records of a submission, and those that a runner or a person made."""
+        """Also find the records of a submission, a run or a fleet, and those that someone made."""
         found, _ = super().get_search_results(request, queryset, search_term)
         term = search_term.strip()
         if not term:
@@ -117,6 +124,10 @@ class LedgerRecordAdmin(SearchByIdMixin, ReadOnlyAdmin):
         if named := SUBMISSION_NUMBER.fullmatch(term.split()[0]):
             jobs = Job.objects.filter(submission__number=int(named[1])).values_list("id", "submission")
             condition |= Q(job__in={id_ for ids in jobs for id_ in ids})
+        kind, _, problem = term.partition(" of ")
+        if kind in PRIVATE_WORK.values():
+            private = Job.objects.filter(is_private("lane"), lane__problem__slug=problem)
+            condition |= Q(job__in=private.values("id"))
         return (found | queryset.filter(condition) if condition else found), False
 
     def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:

@@ -85,6 +85,13 @@ def test_the_time_of_the_slowest_test_is_shown_of_an_accepted_submission(cup, ju
     assert "Slowest test 34 ms" in words(jury.get(page_of(sent)))
 
 
+def test_the_list_of_jobs_keeps_the_slowest_test_of_an_earlier_attempt(cup, jury):
+    sent = judged_with(cup, {}, verdict="Accepted", props='{"timeMs": 980}')
+    queue.rejudge(sent.id, by="user:1", reason="again")
+
+    assert "· slowest test 980 ms" in words(jury.get(page_of(sent)))
+
+
 def test_the_team_never_reads_the_data_of_a_test(cup, jury):
     sent = judged_with(cup, {"jury": json.dumps(EVIDENCE).encode(), "details": json.dumps(DETAILS).encode()})
     team = cup.browser(Role.TEAM)

@@ -6,6 +6,7 @@ import pytest
 
 from judging import queue
 from judging.models import LedgerRecord, Result, Submission
+from runners.agent.running import RUN_TYPE
 from runners.models import Runner
 from tests import factories
 from tests.support.queue import report
@@ -67,3 +68,14 @@ def test_the_audit_log_names_people_runners_and_submissions_and_finds_them(opera
         assert {by for by, _ in found(who)} == {who}
     assert len(found(name)) == LedgerRecord.objects.filter(job=first.job).count() > 2
     assert found("hall-2") == []
+
+
+def test_the_audit_log_finds_a_run_and_a_deleted_user(operator):
+    factories.submission()
+    run = factories.submission(factories.work(slug="sum", problem_type=RUN_TYPE))
+    queue.rejudge(factories.submission().submission, by="user:987654", reason="again")
+
+    of_run = texts(operator.get(LOG, {"q": "run of sum"}), "td.field-about")
+    assert of_run == ["run of sum"] * LedgerRecord.objects.filter(job=run.job).count() != []
+    assert set(texts(operator.get(LOG, {"q": "user 987654"}), "td.field-who")) == {"user 987654"}
+    assert texts(operator.get(LOG, {"q": "runner 0123456789ab (forgotten)"}), "td.field-who") == []

@@ -15,7 +15,7 @@ from tests.support import ledger
 from tests.support.channel import outcome_of
 from tests.support.fleets import Fleet, demand
 from tests.support.operators import client
-from tests.support.reading import words
+from tests.support.reading import texts, words
 
 __all__ = ["client"]
 pytestmark = pytest.mark.usefixtures("transactional_db")
@@ -162,3 +162,17 @@ def test_reserving_and_renaming_move_a_fleet_with_its_members(school, fleet):
     reservation.give_back(school.contest.id)
     assert member.claim()
     ledger.equal()
+
+
+def test_the_audit_log_names_a_fleet_and_its_members_and_finds_them(client, fleet):
+    fleet.join(name="pod-one").post("runner/leave")
+    fleet.join(name="pod-two")
+
+    def about(term):
+        page = client.get(reverse("admin:judging_ledgerrecord_changelist"), {"q": term})
+        return set(texts(page, "td.field-about"))
+
+    members = {"pod-one (was in cloud)", "pod-two"}
+    assert about("cloud") == {"cloud", *members}
+    for member in members:
+        assert about(member) == {member}
