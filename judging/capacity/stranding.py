@@ -11,7 +11,7 @@ from judging.capacity.coverage import SOON, Cover, Covers, ExpectedWork, ask, co
 from judging.capacity.fallbacks import fallback_words, help_with
 from judging.capacity.queries import runner_groups
 from judging.capacity.runner_states import helpers_in, ready_helpers
-from judging.capacity.waits import waiting_work
+from judging.capacity.waits import Work, waiting_work
 from judging.capacity.why_waiting import Obstacle, language_title
 from judging.models import Lane
 from judging.queue.runners.fallbacks import fallback_names
@@ -26,18 +26,22 @@ UNFIT = frozenset({Obstacle.NO_LANGUAGE, Obstacle.TOO_OLD, Obstacle.NO_SANDBOX})
 
 
 @runners_lock()
-def stranded_by(change: Callable[[], object], *, within: timedelta = SOON) -> list[str]:
+def stranded_by(
+    change: Callable[[], object],
+    *,
+    within: timedelta = SOON,
+    only_timed: bool = False,
+) -> list[str]:
     """Return a sentence for each contest or waiting work that the change leaves worse off.
 
-    The change is rolled back. Contests count if they begin `within` that time.
+    The change is rolled back. Contests count if they begin `within` that time. With `only_timed`,
+    only real contests and exams count, with their waiting jobs and their fallbacks.
     Raises what the change raises.
     """
-    expected = expected_work(within)
-    waiting = waiting_work()
+    expected, waiting, fallbacks = _at_stake(within, only_timed=only_timed)
     ids = {work.lane for work in expected} | {work.lane for work in waiting}
     involved = Lane.objects.filter(id__in=ids).only("problem_type", "pools")
     before, waiting_before, lanes_before = covers_of(expected), ask(waiting), involved.in_bulk()
-    fallbacks = fallback_names()
     readiness_before = _readiness(fallbacks.values())
     with joint_transaction():
         change()
@@ -78,6 +82,24 @@ def stranded_by(change: Callable[[], object], *, within: timedelta = SOON) -> li
         if readiness_after[fallback] < readiness_before[fallback]:
             sentences.append(f"No working runner would be left in {fallback}, the fallback of {pool}.")
     return list(dict.fromkeys(sentences))
+
+
+def _at_stake(
+    within: timedelta,
+    *,
+    only_timed: bool,
+) -> tuple[list[ExpectedWork], list[Work], dict[str, str]]:
+    """Return the contests' problems, the waiting work and the fallbacks that count."""
+    expected = expected_work(within)
+    waiting = waiting_work()
+    fallbacks = fallback_names()
+    if only_timed:
+        expected = [work for work in expected if work.is_timed]
+        timed_lanes = {work.lane for work in expected}
+        timed_pools = {pool for work in expected for pool in work.pools}
+        waiting = [work for work in waiting if work.lane in timed_lanes]
+        fallbacks = {pool: fallbacks[pool] for pool in timed_pools.intersection(fallbacks)}
+    return expected, waiting, fallbacks
 
 
 def _readiness(fallbacks: Collection[str]) -> dict[str, int]:

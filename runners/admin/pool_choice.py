@@ -13,7 +13,7 @@ from config.shared.admin.confirmation import ConfirmWarningsMixin
 from judging.capacity.runner_states import state_of
 from judging.errors import Refusal
 from runners.admin.stranding import StrandingMixin
-from runners.models import BY_NAME, Pool, Runner
+from runners.models import BY_NAME, Pool, Runner, RunnerState
 from runners.pool_names import new_pool_warnings
 from runners.registration import clean_tags
 
@@ -95,6 +95,15 @@ class RetagMixin(PoolChoiceMixin, StrandingMixin):
         if "tags" not in self.cleaned_data:
             return []
         return [*super().get_consequences(), *self.get_stranded(lambda: self.retag(self.cleaned_data["tags"]))]
+
+
+def shown_pools(runners: Iterable[Runner]) -> list[object]:
+    """Return the pools that `runner_choices` shows, for a dialog's digest.
+
+    Pending keys are left out, because new ones can arrive at any time.
+    """
+    approved = [runner for runner in runners if runner.state == RunnerState.APPROVED]
+    return [(runner.id, sorted(runner.pools)) for runner in approved]
 
 
 def runner_choices(runners: Collection[Runner]) -> list[tuple[str, str]]:

@@ -29,7 +29,7 @@ from judging.queue.runners.loans import Move, plan_return, return_loans
 from judging.queue.runners.operations import retag_runners
 from judging.queue.runners.pools import pause_pool
 from judging.text import identifier, listed
-from runners.admin.pool_choice import only_the_first, pool_names, runner_choices
+from runners.admin.pool_choice import only_the_first, pool_names, runner_choices, shown_pools
 from runners.admin.stranding import LOOK_AHEAD, RunnersLockMixin, StrandingMixin
 from runners.models import BY_NAME, DEFAULT_POOL, Runner, RunnerState, serves
 
@@ -116,7 +116,7 @@ class PoolMembersForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
         return self.pool
 
     def get_digest(self) -> str:
-        return digest_of([sorted(self.members), self.notes])
+        return digest_of([sorted(self.members), self.notes, shown_pools(self.offered)])
 
     @cached_property
     def notes(self) -> list[str]:

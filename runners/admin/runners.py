@@ -191,7 +191,7 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
     )
     def retag(self, request: HttpRequest, runners: list[Runner], form: forms.RetagRunnerForm) -> list[str]:
         tags = form.cleaned_data["tags"]
-        retag_runners({runner.id: tags for runner in runners})
+        retag_runners({runner.id: tags for runner in runners}, chosen=tags)
         return [f"{runner.name} serves {', '.join(pools_of(tags))} now." for runner in runners]
 
     @dialog_action(

@@ -21,7 +21,6 @@ from judging.api.documents import Document
 from judging.api.fields import Instant
 from judging.api.permissions import IsOperatorOfSite
 from judging.api.strict import ActSerializer, ConfirmMember, Paged, StrictSerializer
-from judging.capacity.coverage import expected_work
 from judging.capacity.machines import unequal_to_fallback
 from judging.capacity.needs import present_needs
 from judging.capacity.pools import pool_states
@@ -137,10 +136,8 @@ class PoolViewSet(Paged, ListModelMixin, PeopleViewSet):
         with runners_lock():
             row = self._row(pool)
             change = partial(pause_pool, row, reason=validated_data["reason"])
-            # A nightly script must be able to pause a pool that only has homework.
-            helped = {row.name, *row.helped_pools.values_list("name", flat=True)}
-            if any(work.is_timed and helped.intersection(work.pools) for work in expected_work()):
-                require_confirmed(stranded_by(change), validated_data.get("confirm"))
+            # A nightly script must be able to pause a pool on which only homework depends.
+            require_confirmed(stranded_by(change, only_timed=True), validated_data.get("confirm"))
             change()
             self.note(row, f"Paused. {validated_data['reason']}")
             row = self._row(pool)
@@ -188,7 +185,7 @@ class PoolViewSet(Paged, ListModelMixin, PeopleViewSet):
         validated_data = self.validated(request.data)
         with runners_lock():
             row = self._row(pool)
-            change = partial(retag_runners, _new_pools(row.name, validated_data))
+            change = partial(retag_runners, _new_pools(row.name, validated_data), chosen=[row.name])
             require_confirmed(stranded_by(change), validated_data.get("confirm"))
             change()
             self.note(row, f"Runners retagged: {len(validated_data['add'])} joined, {len(validated_data['remove'])} left.")

@@ -2,22 +2,24 @@
 
 from collections.abc import Iterable, Iterator
 from datetime import timedelta
-from functools import partial
+from functools import cached_property, partial
 from typing import Any
 from uuid import UUID
 
 from django import forms
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget
 
+from config.shared.admin.confirmation import ConfirmSummaryMixin
 from config.shared.admin.forms import NoteForm
+from config.shared.confirmation import digest_of
 from contests.models import Activity, Reservation
 from contests.pools import reservation
 from judging.capacity.machines import unequal_to_fallback
 from judging.capacity.queries import with_contact
 from judging.queue.runners.fallbacks import fallback_names
 from judging.text import listed
-from runners.admin.pool_choice import only_the_first, pool_name, runner_choices
+from runners.admin.pool_choice import only_the_first, pool_name, runner_choices, shown_pools
 from runners.admin.pool_members import RESERVATIONS, GiveBackForm, Reserved
 from runners.admin.stranding import StrandingMixin
 from runners.models import BY_NAME, Pool, Runner, RunnerState, pools_of, reserved_loans
@@ -37,7 +39,12 @@ def _fallbacks_of(pools: Iterable[str]) -> list[str]:
     return sorted({names[pool] for pool in pools_of(pools) if pool in names})
 
 
-class ReserveRunnersForm(StrandingMixin, NoteForm):
+def _free_runners() -> QuerySet[Runner]:
+    approved = Runner.objects.filter(state=RunnerState.APPROVED, fleet=None)
+    return approved.exclude(id__in=reserved_loans().values("runner")).order_by(BY_NAME, "id")
+
+
+class ReserveRunnersForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
     """Choose runners and a name for their pool, and warn of contests that would be left without a runner."""
 
     pool = forms.CharField(
@@ -60,13 +67,18 @@ class ReserveRunnersForm(StrandingMixin, NoteForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.initial["pool"] = f"room-{self.obj.slug.lower()}"[:64]
-        taken = reserved_loans().values("runner")
-        free = Runner.objects.filter(state=RunnerState.APPROVED, fleet=None).exclude(id__in=taken).order_by(BY_NAME, "id")
-        self.machines = {row.id: row for row in with_contact(free)[:MOST_MACHINES]}
+        free = _free_runners()
         field: Any = self.fields["runners"]
         field.choices = runner_choices(self.machines.values())
         field.help_text = only_the_first(len(self.machines), MOST_MACHINES, free, "free runners") or field.help_text
         self._offer_fallback()
+
+    @cached_property
+    def machines(self) -> dict[UUID, Runner]:
+        return {row.id: row for row in with_contact(_free_runners())[:MOST_MACHINES]}
+
+    def get_digest(self) -> str:
+        return digest_of(shown_pools(self.machines.values()))
 
     def _offer_fallback(self) -> None:
         """Without this, the contest would lose the fallback of its present pool unnoticed."""

@@ -45,8 +45,8 @@ WHERE id = ANY (%s::uuid[])
 
 
 def _named(runners: Collection[UUID]) -> QuerySet[Runner]:
-    """Return these runners, with the columns that the pools' history needs."""
-    return Runner.objects.filter(id__in=runners).only("name", "tags")
+    """Return these runners, with the columns that loans and the pools' history need."""
+    return Runner.objects.filter(id__in=runners).only("name", "tags", "state")
 
 
 def tags_once_approved(key: Runner) -> list[str]:
@@ -177,11 +177,19 @@ def _take_back(job: UUID, *, token: UUID | None, by: str, cause: Cause) -> bool:
 
 def retag(runner: UUID, *, tags: Iterable[str]) -> list[str]:
     """Retag one runner, and return its stored tags. See `retag_runners`."""
-    return retag_runners({runner: tags})[runner]
+    chosen = clean_tags(tags, limits=settings.LIMITS)
+    return retag_runners({runner: chosen}, chosen=chosen)[runner]
 
 
-def retag_runners(tags: Mapping[UUID, Iterable[str]]) -> dict[UUID, list[str]]:
+def retag_runners(
+    tags: Mapping[UUID, Iterable[str]],
+    *,
+    chosen: Collection[str] = (),
+) -> dict[UUID, list[str]]:
     """Give runners new tags, which apply from their next claims.
+
+    `chosen` are the pools that the operator has named. A pending key that had only asked for one
+    of them now has the operator's consent.
 
     Return the tags as they are stored. Raises NotFound, FleetDecides, TagsCount or TagsLength.
     """
@@ -194,7 +202,7 @@ def retag_runners(tags: Mapping[UUID, Iterable[str]]) -> dict[UUID, list[str]]:
         before = list(_named(kept))
         with connection.cursor() as cursor:
             cursor.execute(_RETAG, [json.dumps(by_text), concerned])
-        _update_loans(before, by_text)
+        _update_loans(before, by_text, chosen)
         note_pools({tag for its_tags in kept.values() for tag in its_tags})
         _note_retags(before, by_text)
         announce(*map(Concerns, concerned))
@@ -212,7 +220,11 @@ def _note_retags(runners: Iterable[Runner], tags: Mapping[str, list[str]]) -> No
     note_changes(changes, action=RETAGGED)
 
 
-def _update_loans(runners: Collection[Runner], tags: Mapping[str, list[str]]) -> None:
+def _update_loans(
+    runners: Collection[Runner],
+    tags: Mapping[str, list[str]],
+    chosen: Collection[str],
+) -> None:
     """End and begin the loans of runners that get these tags.
 
     A loan ends if the runner has left that pool, or has no pool of its own to return to. A runner
@@ -233,7 +245,10 @@ def _update_loans(runners: Collection[Runner], tags: Mapping[str, list[str]]) ->
             if loan.pool not in pools or not has_own_pool:
                 ended.append(loan.id)
                 left = left.union(loan.pools_before or ())
-        joined = (pools - runner.pools) & reserved_pools
+        joined = pools - runner.pools
+        if runner.state == RunnerState.PENDING:
+            joined |= pools.intersection(chosen)
+        joined &= reserved_pools
         begun += [Loan(runner=runner, pool=pool, pools_before=sorted(left)) for pool in joined]
     Loan.objects.filter(id__in=ended).delete()
     Loan.objects.bulk_create(begun, ignore_conflicts=True)

@@ -5,6 +5,7 @@ import pytest
 from contests.access import Feedback
 from contests.models import ContestOptions
 from contests.models.options import ContestKind
+from contests.pools import reservation, routing
 from judging import queue
 from judging.alerts.current import current_alerts
 from judging.capacity import waits
@@ -134,3 +135,29 @@ def test_only_an_unused_pool_can_be_deleted(site, operator, door):
             operator.delete(f"/api/v1/pools/{row.uuid}")
 
     assert set(Pool.objects.values_list("name", flat=True)) == {"default", "hall", "lab", "spare", "cellar"}
+
+
+def test_a_script_is_not_asked_about_a_contest_that_has_another_pool(site, operator):
+    make_class(site.juniors)
+    site.send("lab")
+    routing.retag_activity(site.seniors.id, pools=["hall", "lab"])
+
+    assert operator.generic("POST", f"/api/v1/pools/{pool('lab').uuid}/pause").status_code == 200
+
+
+def test_a_job_does_not_count_on_the_runners_of_a_paused_pool(site):
+    routing.retag_activity(site.juniors.id, pools=["hall", "lab"])
+    job = Job.objects.get(id=site.send("lab").job)
+
+    pause_pool(pool("hall"), reason="")
+
+    assert waits.why([job])[job.id][0].words == "It is in line: 2 runners may take it at any moment."
+
+
+def test_a_new_reservation_does_not_inherit_a_pause(site):
+    pause_pool(factories.PoolFactory(name="room"), reason="last year")
+    job = site.send("lab").job
+
+    reservation.reserve(site.juniors.id, runners=[runners("lab-1").get().id], pool="room")
+
+    assert job_of("lab-1") == job

@@ -188,3 +188,37 @@ def test_returning_a_job_asks_again_if_it_has_another_lease(client):
     assert "sound" in text_of(dialog)
     assert Job.objects.get(id=receipt.job).state == "running"
     assert dialog.send()
+
+
+@pytest.mark.parametrize("action", ["reserve", "borrow"])
+def test_choosing_runners_asks_again_after_a_retag(client, site, action):
+    runner = live_runners()[3]
+    if action == "reserve":
+        dialog = OpenForm(client, f"/admin/contests/activity/{site.id}/reserve/")
+    else:
+        dialog = pool_dialog(client, "hall", "retag-runners")
+    chosen = [*dialog.values.get("runners", []), runner.id]
+    queue.retag(runner.id, tags=["finals"])
+
+    assert not dialog.send(runners=chosen)
+
+    assert "Something has changed" in text_of(dialog)
+    assert "pc-3: finals" in text_of(dialog)
+    confirm(dialog, runners=chosen)
+
+
+@pytest.mark.parametrize("door", ["dialog", "call", "another pool"])
+def test_a_key_stays_in_the_room_that_it_asked_for_only_if_an_operator_chose_that(client, room, door):
+    key = factories.pending_box(name="pc-9", tags=("room",))
+    if door == "dialog":
+        dialog = OpenForm(client, f"/admin/runners/runner/{key.id}/retag/")
+        confirm(dialog, pools=["lab", "room"])
+    elif door == "call":
+        queue.retag(key.id, tags=["lab", "room"])
+    else:
+        dialog = pool_dialog(client, "lab", "retag-runners")
+        confirm(dialog, runners=[*dialog.values["runners"], key.id])
+
+    queue.approve(key.id)
+
+    assert places()["pc-9"] == ({"lab"} if door == "another pool" else {"lab", "room"})
