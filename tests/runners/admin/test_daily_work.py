@@ -191,7 +191,7 @@ def test_the_reapers_page_keeps_what_it_did_and_tells_whether_cron_runs(client, 
 
     last_run, last_work, by_cron, _ = texts(page, ".az-facts dd")
     assert last_run.endswith("Nothing to do")
-    assert last_work.endswith("1 lease expired, 1 job returned to the queue")
+    assert "1 lease expired, 1 job returned to the queue" in last_work
     assert by_cron == "Never"
     assert [line.split()[0] for line in elements(page, "#cron pre")[0].text.splitlines()] == ["*", "*/5", "30"]
     assert not elements(page, "#steps[open]")

@@ -137,6 +137,9 @@ def test_twenty_runners_take_as_many_statements_as_two(desk, way):
     def statements(count):
         Runner.objects.all().delete()
         runners = approved(count)
+        if way == "resume":
+            for runner in runners:
+                queue.pause_runner(runner.id, reason="")
         with CaptureQueriesContext(connection) as sent:
             assert change(runners)
         return len(sent)
