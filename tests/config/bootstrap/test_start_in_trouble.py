@@ -9,6 +9,7 @@ import pytest
 
 from config import dev_postgres
 from config.standalone import logs, parts, waiting
+from config.standalone.network import Listener
 from config.standalone.processes import Died
 from config.standalone.supervisor import Supervisor
 from tests.support.patience import until
@@ -93,7 +94,7 @@ def slow_site(tmp_path, monkeypatch):
     monkeypatch.setattr(waiting, "time", SimpleNamespace(sleep=sleep, monotonic=lambda: site.seconds))
     monkeypatch.setattr("config.standalone.supervisor.ASSIZE", ["sh", "-c", "exec sleep 60"])
     monkeypatch.setattr("config.standalone.supervisor.answers", lambda _: site.seconds >= site.answers_at * 60)
-    listener = SimpleNamespace(host="127.0.0.1", port=1, local_url="http://127.0.0.1:1")
+    listener = Listener("127.0.0.1", 1)
     supervisor = Supervisor(tmp_path, listener, site.said.append)
     site.serve = lambda: supervisor._serve(listener.local_url)
     yield site

@@ -49,6 +49,7 @@ settings.configure(
     FOR_RUNNERS=False,
     WORKER_DELAY_SECONDS=None,
     PROXIES=0,
+    HTTPS_PORT=0,
     SERVER_THREADS={"calls": 7, "again": 3, "files": 2, "pages": 3, "logins": 1},
 )
 

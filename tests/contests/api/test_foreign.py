@@ -145,6 +145,7 @@ DOORS = {
     **{f"api/v1/runners/<uuid:runner>/{act}": [f"POST /api/v1/runners/{{runner}}/{act}"] for act in ("pause", "resume")},
     **{f"api/v1/fleets/<uuid:runner>/{act}": [f"POST /api/v1/fleets/{{runner}}/{act}"] for act in ("pause", "resume", "revoke", "tags")},
     "api/v1/pools/<uuid:pool>": ["PATCH /api/v1/pools/{runner}"],
+    **{f"api/v1/pools/<uuid:pool>/{act}": [f"POST /api/v1/pools/{{runner}}/{act}"] for act in ("pause", "resume")},
     "api/v1/pools/<uuid:pool>/runners": ["POST /api/v1/pools/{runner}/runners"],
     "api/v1/jobs/<uuid:job>": ["GET /api/v1/jobs/{job}"],
     "api/v1/jobs/<uuid:job>/return": ["POST /api/v1/jobs/{job}/return"],

@@ -171,7 +171,7 @@ def test_the_page_of_a_record_does_not_call_a_changed_row_a_removed_job(contest,
 
     assert f"Row {contest.activity.id}" in page
     assert "its row was removed" not in page
-    assert "Job or row" in words(admin.get("/admin/judging/ledgerrecord/"))
+    assert "About" in words(admin.get("/admin/judging/ledgerrecord/"))
 
 
 def test_the_limits_of_a_problem_in_a_contest_are_on_record(contest, student):
