@@ -45,6 +45,7 @@ class Lane(models.Model):
     Lanes with the same `event` belong together, and events take turns at the runners. A lane's
     event never changes.
 
+    `priority` is the class that first attempts get. A single job can have another one.
     `active` says that the lane may have claimable work. It is set when work arrives, and the reaper
     clears it. If the lane was locked when work arrived, the reaper's next run sets it.
     """

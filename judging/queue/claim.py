@@ -165,9 +165,9 @@ def _pick_and_lock(runner: UUID, terms: Terms) -> tuple[LockedThread | None, Pic
 
 
 def _lease_or_clear(locked: LockedThread, pick: Pick, runner: UUID, terms: Terms) -> ClaimedJob | None:
-    """Lease the picked job. If something else was picked, end it and return None.
+    """Lease the picked job.
 
-    That is an expired lease, or a waiting job that has used up its tries.
+    The pick can also be an expired lease, or a job that has used up its tries. End that, and return None.
     """
     if pick.answer == "expired":
         expire_running(locked, actor="system")

@@ -44,7 +44,7 @@ BEGIN
             named := NULL;
         END;
     END IF;
-    -- A team's run has no author either.
+    -- A job without an author is the jury's, unless it is a team's test run.
     IF job.author IS NULL AND job.problem_type <> 'run@1' THEN
         mark := '*';
     END IF;

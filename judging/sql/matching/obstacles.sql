@@ -38,7 +38,7 @@ BEGIN
         FROM judging_lane l LEFT JOIN judging_installation i ON i.id = 1 WHERE l.id = p_lane;
     causes := coalesce(lane.causes, '{}');
     IF lane.is_served IS NOT FALSE THEN
-        -- A hold for a trial ends by itself, so name it only if there is no other reason.
+        -- A new problem's hold ends by itself, so name it only if there is no other reason.
         RETURN CASE WHEN causes = '{}' AND lane.is_held THEN '{trial}' ELSE causes END;
     END IF;
 

@@ -1,4 +1,4 @@
-"""One table: the reasons for which a runner gets no job, against all who ask whether it could."""
+"""Check each reason for which a runner gets no job against every caller that predicts a claim."""
 
 import json
 from dataclasses import dataclass
