@@ -58,7 +58,7 @@ def pool_status(
     concerning = [alert for alert in alerts if not alert.concerns.isdisjoint(lanes)]
     lack = need if lanes and need and need.lacking else None
     if told := [alert for alert in concerning if not alert.pools.isdisjoint(pools)]:
-        status = _as_told(told)
+        status = _as_told([alert.for_lanes(sent_to) for alert in told])
         # A mere note does not take the red from a pool that is far too small.
         return replace(status, tone="bad") if lack and _tone_of(lack) == "bad" else status
 
@@ -127,4 +127,6 @@ def _fine(pools: Collection[str], own: PoolState, survey: Survey, sent_to: Colle
         return f"{runners}, and the wait is not known."
     estimates = [survey.once(pool_states)[pool].backlog.estimate for pool in pools]
     is_rising = wait > FALLBACK_AFTER and any(estimate and estimate.catch_up() is None for estimate in estimates)
-    return f"{runners}, and a new job waits {roughly(wait)}{', which is rising' if is_rising else ''}."
+    # A growing backlog says nothing about an event that overtakes it.
+    trend = ", which is rising" if is_rising and wait >= (wait_in(pools, survey) or 0) else ""
+    return f"{runners}, and a new job waits {roughly(wait)}{trend}."

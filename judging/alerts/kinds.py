@@ -1,8 +1,8 @@
 """What an alert is, and how a check declares its kinds. `current.py` lists the alerts."""
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from enum import IntEnum
 from typing import TYPE_CHECKING, NamedTuple
@@ -138,6 +138,9 @@ class Alert:
     delays: str = ""
     """The end of the cause that names the delayed contests. A contest's page leaves it out."""
 
+    reword: Callable[["Alert", list[UUID]], "Alert"] | None = field(default=None, compare=False)
+    """Set if the words name a wait, which differs between events. `for_lanes` calls it."""
+
     concerns: frozenset[UUID | str] = frozenset()
     """The contests, problems and lanes by their ids, and the pools by their names. Empty for the whole site."""
 
@@ -171,6 +174,11 @@ class Alert:
     @property
     def fix_page(self) -> Link:
         return self.page or self.kind.fix_page
+
+    def for_lanes(self, lanes: Collection[UUID]) -> "Alert":
+        """Return this alert with the wait of one event's lanes in place of the longest wait."""
+        concerned = [lane for lane in lanes if lane in self.concerns]
+        return self.reword(self, concerned) if self.reword and concerned else self
 
     def with_offer(self, offer: Offer, sentence: str) -> "Alert":
         """Return this alert with a sentence and a button that offer another pool's runners."""

@@ -52,14 +52,14 @@ held AS (
 # index of claims has in order. While the whole line stands still, the jobs with the same obstacles will go first.
 #
 # Each other event can get a turn before this job, and one before each earlier job of its own event.
-# pick.sql explains the BETWEEN.
+# The runs of a submission's own event wait behind it. pick.sql explains the BETWEEN.
 _CAN_GO = "t.claimable AND t.lane_id IN (SELECT id FROM rivals) AND (t.lane_id, t.head_needs) NOT IN (SELECT lane, needs FROM blocked)"
 _PLACE = f"""
 WITH own AS MATERIALIZED (
     SELECT judge_obstacles_of(%(job)s, %(silent)s, %(connected)s) AS causes, judge_turn_of(l.problem_type, l.event) AS turn
     FROM judging_lane l WHERE l.id = %(lane)s
 ), rivals AS MATERIALIZED (
-    SELECT o.id, o.active, judge_turn_of(o.problem_type, o.event) AS turn, NOT o.pools <@ mine.pools AS has_other_pools
+    SELECT o.id, o.active, o.event, judge_turn_of(o.problem_type, o.event) AS turn, NOT o.pools <@ mine.pools AS has_other_pools
     FROM judging_lane o, judging_lane mine
     WHERE mine.id = %(lane)s AND o.external = mine.external AND o.pools && mine.pools AND (o.paused_at IS NULL OR o.id = mine.id)
         AND (NOT %(confined)s OR o.pools <@ mine.pools)
@@ -78,6 +78,7 @@ WITH own AS MATERIALIZED (
     SELECT FROM (SELECT DISTINCT e.turn FROM earlier e, own WHERE e.turn <> own.turn) other, LATERAL (
         SELECT FROM judging_thread t
         WHERE {_CAN_GO} AND t.head_priority = %(priority)s AND t.head_turn BETWEEN other.turn AND other.turn
+            AND t.lane_id NOT IN (SELECT r.id FROM rivals r, own WHERE r.event = own.turn)
         ORDER BY t.head_turn, t.head_place LIMIT (SELECT count(*) + 1 FROM of_own_event)) turns
     LIMIT {MOST_AHEAD}
 ), {PACE}

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from uuid import UUID
 
-from judging.capacity.backlogs import FALLBACK_AFTER, Backlog, turns_of
+from judging.capacity.backlogs import FALLBACK_AFTER, Backlog
 from judging.capacity.fallback_pools import fallback_takes
 from judging.capacity.queries import RunnerGroup
 from judging.capacity.runner_states import ABSENT, STATUSES, present, status_of, still_judges
@@ -89,8 +89,7 @@ class PoolState:
         estimate = self.backlog.estimate
         if not lanes or not estimate or not estimate.runners or self.wait is None:
             return self.wait
-        waits = [estimate.for_turn(turn).wait for turn in set(turns_of(lanes).values())]
-        return round(max(waits, default=estimate.wait))
+        return round(estimate.wait_of(lanes))
 
 
 def pool_states(survey: Survey) -> dict[str, PoolState]:

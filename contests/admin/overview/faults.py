@@ -47,7 +47,8 @@ def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime,
         concerning = [alert for alert in concerning if alert not in silent]
     for alert, more in first_of_each_kind(concerning, MOST_OF_A_KIND):
         task = next((task for task in tasks if task.lane_id in alert.concerns), None)
-        matter = _matter(alert, contest, task, now)
+        own = alert.for_lanes([lane.id for lane in lanes])
+        matter = _matter(own, contest, task, now)
         if alert.waiting and not alert.concerns <= ours:
             # It counts other contests' submissions too.
             matter = replace(matter, rest="")

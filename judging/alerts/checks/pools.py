@@ -4,6 +4,7 @@ import math
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from datetime import timedelta
+from functools import partial
 from typing import Any
 from uuid import UUID
 
@@ -22,8 +23,8 @@ from judging.capacity.queries import RunnerGroup
 from judging.capacity.runner_states import ABSENT, by_name, present, status_of
 from judging.capacity.spare_runners import offer_for
 from judging.capacity.survey import Survey
-from judging.capacity.why_waiting import ABOUT_RUNNERS, Obstacle
-from judging.models import AlertFacts
+from judging.capacity.why_waiting import ABOUT_RUNNERS, STEPPED_OVER, Obstacle
+from judging.models import AlertFacts, Incident
 from judging.queue.runners.pause_failing import held_back_runners
 from judging.text import listed, many, roughly
 from runners.models import IS_UNWELL, Runner, RunnerState
@@ -171,7 +172,13 @@ def too_few_alerts(helped: Sequence[Alert], others: Sequence[Alert], survey: Sur
         need = survey.once(present_needs).of_pool(min(alert.pools))
         urgent = [work.lane for work in survey.expected if work.is_urgent and work.lane in alert.concerns]
         headline, cause = shortage(alert.pools, alert.concerns, need, survey, sent_to=urgent)
-        yield replace(alert, headline=headline, cause=cause)
+        reword = partial(_with_own_cause, need, survey)
+        yield replace(alert, headline=headline, cause=cause, reword=reword)
+
+
+def _with_own_cause(need: Need | None, survey: Survey, alert: Alert, lanes: list[UUID]) -> Alert:
+    _, cause = shortage(alert.pools, alert.concerns, need, survey, sent_to=lanes)
+    return replace(alert, cause=cause)
 
 
 def _lost_most(others: Sequence[Alert], survey: Survey) -> Iterator[Alert]:
@@ -220,15 +227,20 @@ def _usual_workers(need: Need, heard: set[str]) -> int:
 def behind_alerts(survey: Survey) -> Iterator[Alert]:
     """Yield an alert for each pool in which a new job would wait too long."""
     works = {work.lane: work for work in survey.expected}
+    heaps = [heap for heap in survey.heaps if STEPPED_OVER.isdisjoint(heap.wait.lasting)]
+    with_submissions = {heap.lane for heap in heaps if heap.oldest_of_teams}
     for pool, backlog in survey.backlogs.items():
         estimate = backlog.estimate
-        was_behind = BEHIND.key(pool) in survey.incidents
-        if not estimate or not estimate.is_behind(was_behind=was_behind):
+        incident = survey.incidents.get(BEHIND.key(pool))
+        if not estimate or not estimate.is_behind(was_behind=incident is not None):
             continue
         # A contest that has only this pool can be concerned before it has sent anything.
         confined = [work.lane for work in survey.expected if work.pools == (pool,)]
-        slow = _slow_lanes([*estimate.lanes, *confined], estimate, was_behind=was_behind)
-        delayed = slow.intersection(estimate.lanes)
+        slow = _slow_lanes([*estimate.lanes, *confined], estimate, incident, survey)
+        if not slow:
+            continue
+        # The estimate's lanes lack those that wait behind a more urgent event.
+        delayed = slow & with_submissions.union(estimate.lanes)
         waiting = [works[lane] for lane in delayed if lane in works]
         titles = listed(sorted(work.title for work in waiting), most=2)
         delays = f"That delays {titles}." if titles else ""
@@ -236,24 +248,47 @@ def behind_alerts(survey: Survey) -> Iterator[Alert]:
         finishes = 60 * estimate.runners / estimate.took
         alert = Alert(
             BEHIND,
-            f"The pool {pool} is behind: a new job waits about {roughly(estimate.wait)}.",
+            _is_behind(pool, estimate.wait),
             f"It gets {gets:.1f} jobs a minute and finishes {finishes:.1f}.",
             scope=Scope(pools=frozenset([pool])),
             cause=delays,
             delays=delays,
             red=not survey.patient_lanes.issuperset(delayed),
+            reword=partial(_with_own_wait, estimate),
             concerns=slow,
             pools=frozenset([pool]),
         )
         yield _with_remedy(alert, pool, estimate, survey)
 
 
-def _slow_lanes(lanes: list[UUID], estimate: Estimate, *, was_behind: bool) -> frozenset[UUID]:
+def _is_behind(pool: str, wait: float) -> str:
+    return f"The pool {pool} is behind: a new job waits about {roughly(wait)}."
+
+
+def _with_own_wait(estimate: Estimate, alert: Alert, lanes: list[UUID]) -> Alert:
+    [pool] = alert.pools
+    return replace(alert, headline=_is_behind(pool, estimate.wait_of(lanes)))
+
+
+def _slow_lanes(
+    lanes: list[UUID],
+    estimate: Estimate,
+    incident: Incident | None,
+    survey: Survey,
+) -> frozenset[UUID]:
     """Return the lanes whose own events wait too long. The others overtake the backlog."""
     turns = turns_of(lanes)
     estimates = {turn: estimate.for_turn(turn) for turn in set(turns.values())}
-    slow = {turn for turn, own in estimates.items() if own.is_slow(was_behind=was_behind)}
-    return frozenset(lane for lane, turn in turns.items() if turn in slow)
+    slow = set()
+    for lane, turn in turns.items():
+        # A note about homework does not lower the threshold for a contest.
+        was_behind = incident is not None and (incident.red or lane in survey.patient_lanes)
+        own = estimates[turn]
+        # Only an event with waiting jobs can be in a short burst.
+        is_too_long = own.is_behind if turn in estimate.shares else own.is_slow
+        if is_too_long(was_behind=was_behind):
+            slow.add(lane)
+    return frozenset(slow)
 
 
 def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) -> Alert:

@@ -1,10 +1,11 @@
--- Return the highest priority that has waiting jobs, and the event whose turn it is there for this
--- runner. This takes a few steps in an index, however many events wait.
+-- Return the highest priority after p_after that has waiting jobs, and the event whose turn it is
+-- there for this runner. This takes a few steps in an index, however many events wait.
 --
 -- It serves the shortcut of pick.sql. `event` is NULL if only the full search can tell what is
 -- next: at the turn of runs, and when a new runner has several turns to start with.
 CREATE OR REPLACE FUNCTION judge_next_event(
     p_runner runners_runner,
+    p_after integer,
     OUT priority smallint,
     OUT event uuid)
 LANGUAGE plpgsql STABLE AS $$
@@ -15,7 +16,8 @@ DECLARE
     previous uuid;
 BEGIN
     SELECT t.head_priority, t.head_turn INTO priority, first_turn FROM judging_thread t
-        WHERE t.claimable ORDER BY t.head_priority, t.head_turn LIMIT 1;
+        WHERE t.claimable AND t.head_priority > p_after
+        ORDER BY t.head_priority, t.head_turn LIMIT 1;
     IF NOT FOUND THEN
         RETURN;
     END IF;

@@ -36,6 +36,8 @@ DECLARE
     has_fallbacks boolean;
     skipped_jobs uuid[] := p_passed_over;
     held_back text[] := '{}';
+    passed_priority integer := -1;
+    last_helped integer;
     due record;
     candidate record;
     picked record;
@@ -82,24 +84,38 @@ BEGIN
     --
     -- The lane is checked before the thread is locked, so a claim never locks the work of other runners.
     -- OFFSET 0 stops the planner from joining all lanes.
-    due := judge_next_event(runner);
-    SELECT t.id, t.head, t.head_priority, t.head_turn, l.event, l.config INTO picked
-        FROM (
-            SELECT o.id, o.lane_id FROM judging_thread o
-            WHERE o.claimable AND o.head_priority = due.priority
-                -- With = in place of BETWEEN, the planner may choose an index that ignores this column.
-                AND o.head_turn BETWEEN due.event AND due.event
-            ORDER BY o.head_turn, o.head_place, o.head LIMIT 16) c,
-        LATERAL (
-            SELECT n.* FROM judging_lane n
-            WHERE n.id = c.lane_id AND judge_may_serve(runner, n) OFFSET 0) l,
-        LATERAL (
-            SELECT f.id, f.head, f.head_priority, f.head_turn FROM judging_thread f
-            WHERE f.id = c.id AND f.lane_id = l.id AND f.claimable
-                AND f.head <> ALL (skipped_jobs)
-                AND judge_may_take(runner, l, f.head_needs)
-            FOR NO KEY UPDATE SKIP LOCKED) t
-        WHERE held_back = '{}' LIMIT 1;
+    LOOP
+        due := judge_next_event(runner, passed_priority);
+        SELECT t.id, t.head, t.head_priority, t.head_turn, l.event, l.config INTO picked
+            FROM (
+                SELECT o.id, o.lane_id FROM judging_thread o
+                WHERE o.claimable AND o.head_priority = due.priority
+                    -- With = in place of BETWEEN, the planner may choose an index that ignores this column.
+                    AND o.head_turn BETWEEN due.event AND due.event
+                ORDER BY o.head_turn, o.head_place, o.head LIMIT 16) c,
+            LATERAL (
+                SELECT n.* FROM judging_lane n
+                WHERE n.id = c.lane_id AND judge_may_serve(runner, n) OFFSET 0) l,
+            LATERAL (
+                SELECT f.id, f.head, f.head_priority, f.head_turn FROM judging_thread f
+                WHERE f.id = c.id AND f.lane_id = l.id AND f.claimable
+                    AND f.head <> ALL (skipped_jobs)
+                    AND judge_may_take(runner, l, f.head_needs)
+                FOR NO KEY UPDATE SKIP LOCKED) t
+            WHERE held_back = '{}' LIMIT 1;
+        EXIT WHEN picked.id IS NOT NULL OR due.priority IS NULL;
+
+        -- Go on to the next priority if this one has only a few jobs, and none for this runner.
+        EXIT WHEN (
+            SELECT count(*) = 100
+                OR bool_or(judge_may_serve(runner, l) AND judge_may_take(runner, l, c.head_needs))
+            FROM (
+                SELECT o.lane_id, o.head_needs FROM judging_thread o
+                WHERE o.claimable AND o.head_priority = due.priority
+                ORDER BY o.head_place, o.head LIMIT 100) c
+            JOIN judging_lane l ON l.id = c.lane_id);
+        passed_priority := due.priority;
+    END LOOP;
 
     -- Step 4. Otherwise, search each active lane that the runner serves. The last ORDER BY is the whole order.
     --
@@ -153,11 +169,17 @@ BEGIN
     -- Step 5. If the runner is the fallback of another pool, prefer a job of that pool that has a higher priority.
     --
     -- A lower number is a higher priority: 0 is urgent, and a fallback takes nothing after 2, which is practice.
+    -- Runs must not stall the other pool, so after a run it also goes before the next run of its priority.
     -- Four candidates of each kind allow for other claims that lock some of them.
     is_fallback := false;
-    IF has_fallbacks AND picked.head_priority IS DISTINCT FROM 0 THEN
+    last_helped := picked.head_priority - 1;
+    IF picked.head_turn <> picked.event AND runner.turns->(picked.head_priority || ' ran') = 'true' THEN
+        last_helped := picked.head_priority;
+    END IF;
+    last_helped := least(last_helped, 2);
+    IF has_fallbacks AND last_helped >= 0 THEN
         FOR candidate IN
-            SELECT * FROM judge_fallback_jobs(p_runner, 4, least(picked.head_priority - 1, 2), skipped_jobs) o
+            SELECT * FROM judge_fallback_jobs(p_runner, 4, last_helped, skipped_jobs) o
             ORDER BY o.priority, judge_circle_order(runner, o.priority::text || ' fallback', o.event), o.place, o.job
         LOOP
             CONTINUE WHEN left(candidate.needs, 36) = ANY (held_back)
@@ -204,6 +226,9 @@ BEGIN
             ELSE jsonb_build_object(
                 picked.head_priority, picked.head_turn,
                 picked.head_priority || ' runs', picked.event) END;
+        IF is_fallback OR has_fallbacks AND picked.head_turn <> picked.event THEN
+            turns := turns || jsonb_build_object(picked.head_priority || ' ran', NOT is_fallback);
+        END IF;
         turns := nullif(runner.turns || turns, runner.turns);
     END IF;
     RETURN NEXT;

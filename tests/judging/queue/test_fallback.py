@@ -73,6 +73,18 @@ def test_events_take_turns_at_a_fallback_whatever_it_judges_in_between(one_probl
     assert served == set(helped)
 
 
+@pytest.mark.parametrize("priority", [Priority.URGENT, Priority.CONTEST])
+def test_a_fallbacks_own_runs_take_turns_with_its_help(one_problem, spare, clock, priority):
+    runner = one_problem.runner("spare-2", tags=["spare"], problem_types=[factories.STANDARD_IO, RUN_TYPE])
+    helped = one_problem.other_lane(priority=priority)
+    runs = one_problem.other_lane(priority=priority, pools=["spare"], problem_type=RUN_TYPE)
+    for lane in 4 * [helped, runs]:
+        one_problem.submit(lane=lane)
+    clock.forward(seconds=60)
+
+    assert [claimed(runner).row.lane for _ in range(4)] == 2 * [runs, helped]
+
+
 def test_the_class_decides_first_and_then_whose_work_it_is(one_problem, spare, clock):
     jobs = {}
     for priority in reversed(Priority):
