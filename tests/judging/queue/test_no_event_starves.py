@@ -55,6 +55,7 @@ class Site:
         self.waiting, self.judged = {}, []
         self.passed_for = defaultdict(dict)
         self.contested = Counter()
+        self.owes_help = set()
 
     def submit(self):
         event = self.chance.choice(self.events)
@@ -94,6 +95,7 @@ class Site:
         Thread.objects.update(head_turn=NO_EVENT)
         Runner.objects.update(turns={})
         self.passed_for.clear()
+        self.owes_help.clear()
         with connection.cursor() as cursor:
             for statement in migration.Migration.operations[0].sql:
                 cursor.execute(statement)
@@ -110,6 +112,12 @@ class Site:
         submitting = {job.event for job in first if not job.is_run}
         return [job for job in first if not (job.is_run and job.event in submitting)], False
 
+    def help_before_run(self, runner, due):
+        """Return the helped jobs that go first if it is the turn of runs again."""
+        owed = {job.priority for job in due if job.is_run and (runner, job.priority) in self.owes_help}
+        helped = [job for job in self.waiting.values() if self.is_for_fallback(job, self.tags[runner])]
+        return [job for job in helped if job.priority in owed]
+
     def is_for_fallback(self, job, tags):
         is_helped = self.pools[job.event] == "lab" and tags != ["lab"]
         return is_helped and not job.is_run and job.priority <= Priority.PRACTICE and job.since < self.now
@@ -117,12 +125,20 @@ class Site:
     def claim(self):
         runner = self.chance.choice(list(self.tags))
         due, is_fallback = self.next_for(runner)
+        before_run = self.help_before_run(runner, due)
         answer = queue.claim(runner)
         assert isinstance(answer, ClaimedJob) is bool(due)
         if not due:
             return
         taken = self.waiting.pop(answer.row.id)
+        if taken in before_run:
+            due, is_fallback = before_run, True
         assert taken in due
+        assert not (taken.is_run and before_run)
+        if is_fallback:
+            self.owes_help.discard((runner, taken.priority))
+        if taken.is_run:
+            self.owes_help.add((runner, taken.priority))
         report(answer)
 
         circle = "fallback" if is_fallback else "events"
