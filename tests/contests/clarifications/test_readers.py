@@ -6,7 +6,7 @@ import pytest
 
 from config.shared.database import database_now
 from contests.clarifications import questions
-from contests.errors import AlreadyAnswered
+from contests.errors import AlreadyAnswered, TooManyQuestions
 from contests.models import Activity, Assignment, Clarification, Participant, Round
 from contests.pools.routing import assign
 from judging.models import Problem
@@ -76,3 +76,34 @@ def test_a_team_reads_nothing_that_is_for_another_team_or_contest(cup):
 
     assert read_by(cup.otters) == {"Open", "Private", "Message"}
     assert read_by(cup.ravens) == set()
+
+
+def test_an_announcement_about_a_secret_problem_is_in_no_list(cup):
+    cup.at("running")
+    problem = Assignment.objects.get()
+    general = questions.announce(cup.activity, "General", by=JURY)
+    about = questions.announce(cup.activity, "About A", by=JURY, about=problem)
+    times, secret = cup.activity.timetable(cup.ravens.id), [problem.lane_id]
+
+    assert list(questions.seen_by(cup.ravens, times, secret)) == [general]
+    assert questions.unread_by(cup.ravens, times, secret) == [general]
+    assert questions.latest_for(cup.ravens, times, count=5, secret_lanes=secret) == [general]
+    assert questions.latest_for(cup.ravens, times, count=5, about=problem.id) == [about]
+
+
+def test_each_team_has_its_own_unread_answers_and_open_questions(cup):
+    cup.at("running")
+    news = questions.announce(cup.activity, "News", by=JURY)
+    questions.mark_read(cup.otters, news.id)
+    for _ in range(questions.MOST_OPEN):
+        last = questions.ask(cup.otters, "Why?", about=None)
+
+    with pytest.raises(TooManyQuestions):
+        questions.ask(cup.otters, "Why?", about=None)
+    questions.ask(cup.ravens, "Why?", about=None)
+
+    times = cup.activity.timetable(of_all=True)
+    assert questions.unread_by(cup.otters, times) == []
+    assert questions.unread_by(cup.ravens, times) == [news]
+    questions.answer(last.id, "Because.", by=JURY, to_all=False)
+    assert questions.ask(cup.otters, "Why?", about=None).number == questions.MOST_OPEN + 2

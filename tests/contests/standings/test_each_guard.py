@@ -1,25 +1,27 @@
 """Each condition by which the checker finds a publication and the verdicts that count."""
 
 from contextlib import nullcontext
-from datetime import timedelta
 from uuid import UUID
 
 import pytest
 
 from contests.standings import anchored, personal, since
 from contests.standings.anchored import Published
-from contests.standings.proved import Difference, Ledger, Proved, TooNew
+from contests.standings.proved import Difference, Ledger, TooNew
 from contests.standings.reports import needed_reports
-from judging.ledger.replay import replay
 from judging.rules.states import RecordType
 from judging.text import instant
-from tests.judging.ledger.logs import BEGIN, SUBMISSION, THREAD, Log, job
+from tests.contests.standings.small_ledgers import (
+    CONTEST,
+    DOCUMENT,
+    MINUTE,
+    TICK,
+    contest_log,
+    proved_after,
+)
+from tests.judging.ledger.logs import BEGIN, SUBMISSION, Log, job
 
 pytestmark = pytest.mark.quick
-
-TICK, MINUTE = timedelta(microseconds=1), timedelta(minutes=1)
-DOCUMENT = {"activity": "cup", "number": 1, "at": instant(BEGIN), "anchor": "seal", "version": 10}
-CONTEST = str(THREAD)
 
 
 def equal_if(is_equal, words):
@@ -28,18 +30,6 @@ def equal_if(is_equal, words):
 
 def ledger_of(log, *, exported_at=BEGIN, unseen=None):
     return Ledger(exported_at, unseen or {}, {CONTEST: log.records})
-
-
-def contest_log(*, published_after=None, **columns):
-    """Return a contest's thread, which can end with the record of DOCUMENT's publication."""
-    log = Log()
-    log.now = BEGIN - 60 * MINUTE
-    log.forge(RecordType.CHANGED, THREAD, table="activity", was=None, now={"slug": "cup"})
-    if published_after is not None:
-        log.now = BEGIN + published_after
-        row = {"number": "1", "at": DOCUMENT["at"]} | columns
-        log.forge(RecordType.CHANGED, UUID(int=7), table="publication", was=None, now=row)
-    return log
 
 
 @pytest.mark.parametrize(
@@ -105,26 +95,6 @@ def test_a_cut_has_the_record_of_its_own_instant(delay, cut):
     log = Log()
     log.submit()
     assert anchored.cut_at(ledger_of(log), {CONTEST}, BEGIN + delay) == cut
-
-
-def proved_after(attempts):
-    """Return what the ledger proves of a submission whose attempts went like this."""
-    log, proved = Log(), Proved()
-    for attempt in attempts:
-        new = log.submit()
-        verdict, _, fate = attempt.partition(" ")
-        if verdict == "cancelled":
-            log.write(RecordType.CANCELLED, new, actor="user:1", reason="because")
-        elif verdict != "waiting":
-            log.report(log.claim(), verdict)
-        if fate == "voided":
-            log.write(RecordType.VOIDED, new, actor="user:1", reason="because")
-        elif fate == "pruned":
-            log.reclaim(log.jobs[new])
-        elif fate == "held":
-            proved.rows["hold"][str(new)] = {}
-    proved.add(replay(THREAD, log.records))
-    return proved
 
 
 @pytest.mark.parametrize(
