@@ -10,7 +10,7 @@ from enum import Enum, auto
 from functools import cached_property
 from uuid import UUID
 
-from django.db.models import Count, F, QuerySet, prefetch_related_objects
+from django.db.models import Count, F, OuterRef, QuerySet, Subquery, prefetch_related_objects
 
 from config.shared.database import database_now
 from config.shared.prepared import InArray, Parameter, prepared
@@ -21,7 +21,7 @@ from contests.standings import Scoring
 from contests.standings.timetable import Timetable
 from contests.visibility import attempts, listed, page_before
 from judging.errors import NotFound
-from judging.models import Job
+from judging.models import Job, SubmissionFile
 from judging.rules.states import JobState
 from runners.agent.rules.verdicts import Verdict
 
@@ -205,9 +205,7 @@ class OwnSubmissions:
     def latest(self, count: int, *, lane: UUID | None = None) -> list[ContestSubmission]:
         """Return the newest few, or those to one problem, with only the columns that a list on a page needs."""
         rows = _latest(self.team.activity_id, self.team.id, lane, count=count, in_one_lane=lane is not None)
-        found = self._redacted(rows, is_brief=True)
-        prefetch_related_objects([sent.submission for sent in found if sent.verdict is None and not sent.is_withheld], "files")
-        return found
+        return self._redacted(rows, is_brief=True)
 
     def count(self) -> int:
         return sum(count for (count,) in _counted(self.team.activity_id, self.team.id))
@@ -222,7 +220,7 @@ class OwnSubmissions:
         return {str(lane) for part, lane in solved if self.secrecy.sight(part, late_lane=lane) is Sight.RESULT}
 
     def _whole_rows(self) -> ContestSubmissionQuerySet:
-        found = listed(self.secrecy.contest.submissions.filter(team=self.team.id))
+        found = _listed(self.secrecy.contest.submissions.filter(team=self.team.id))
         return found.select_related("assignment", "lane").prefetch_related("submission__files__file")
 
     def _redacted(self, rows: list[ContestSubmission], *, is_brief: bool) -> list[ContestSubmission]:
@@ -232,10 +230,16 @@ class OwnSubmissions:
         return rows
 
 
+def _listed(found: ContestSubmissionQuerySet) -> ContestSubmissionQuerySet:
+    """Each gets the `file_name` of its first file."""
+    files = SubmissionFile.objects.filter(submission=OuterRef("id")).order_by("position")
+    return listed(found).annotate(file_name=Subquery(files.values("file_name")[:1]))
+
+
 @prepared
 def _one(contest: Parameter, team: Parameter, submission: Parameter) -> ContestSubmissionQuerySet:
     found = ContestSubmission.objects.filter(contest=contest, team=team, id=submission)
-    return listed(found).select_related("assignment", "lane")
+    return _listed(found).select_related("assignment", "lane")
 
 
 @prepared
@@ -245,7 +249,7 @@ def _latest(contest: Parameter, team: Parameter, lane: Parameter, *, count: int,
         found = found.filter(lane=lane)
     # A list shows little of the queue's row, and reading columns is most of this query's cost.
     own = [field.name for field in ContestSubmission._meta.concrete_fields]
-    return listed(found).only(*own, "submission__excluded_at", "submission__excluded_reason").newest(count)
+    return _listed(found).only(*own, "submission__excluded_at", "submission__excluded_reason").newest(count)
 
 
 @prepared

@@ -13,11 +13,9 @@ from contests.models import Activity, Clarification, Participant
 from contests.models.letters import is_named
 from contests.registry import LivePart
 from contests.site.contest import SHOWN
+from contests.site.live.own_parts import TOKEN
 from contests.site.live.subscription import PageKind, Subscription
 from contests.site.viewer import Viewer
-
-TOKEN = "of-the-page"
-"""It stands in a form for the token, which live.js takes from the page."""
 
 _CHANGED = """
 SELECT concat(count(*), '/', sum(hashtext(c.xmin::text))) FROM contests_clarification c WHERE c.activity_id = %s AND c.to_all

@@ -125,6 +125,8 @@ class ContestSubmission(models.Model):
     """It came after its team's end, and gets no verdict while other teams can still work on its problem."""
     place_in_line: Job | None = None
     """The queued job of one that is withheld. Its attempts are hidden, but not how long it waits."""
+    file_name = ""
+    """The name of its first file."""
 
     objects = ContestSubmissionQuerySet.as_manager()
 

@@ -74,7 +74,7 @@ class PageStreams:
     """The streams of one server process. Their polls use one thread at a time."""
 
     def __init__(self, app: Wsgi, pools: Pools, hub: notify.Hub, updates: Updates) -> None:
-        self._pool = pools.shared
+        self._pools = pools
         self._hub = hub
         self._updates = updates
         self._readers = StreamReaders(app, pools)
@@ -178,7 +178,7 @@ class PageStreams:
     @contextmanager
     def _joined(self, slug: str, wanted: Subscription, connection: Connection) -> Iterator[WatchedContest]:
         if slug not in self._contests:
-            self._contests[slug] = WatchedContest(slug, self._call, self._period, self._with_priority)
+            self._contests[slug] = WatchedContest(slug, self._call, self._call_apart, self._period, self._with_priority)
             self._polling[slug] = asyncio.create_task(self._contests[slug].keep_polling(), context=Context())
         self._pinging = self._pinging or asyncio.create_task(self._keep_pinging(), context=Context())
         contest, team = self._contests[slug], wanted.reader.team
@@ -246,7 +246,10 @@ class PageStreams:
 
     async def _call(self, act: Callable[[], T]) -> T:
         async with self._turn:
-            return await in_thread(self._pool, partial(_reading, act))
+            return await in_thread(self._pools.shared, partial(_reading, act))
+
+    async def _call_apart(self, act: Callable[[], T]) -> T:
+        return await in_thread(self._pools.pages, partial(_reading, act))
 
 
 def _reading(act: Callable[[], Any]) -> Any:

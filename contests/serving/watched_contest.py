@@ -9,10 +9,12 @@ from contextlib import AbstractContextManager, nullcontext, suppress
 from functools import partial
 from itertools import filterfalse
 from operator import methodcaller
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple, TypeVar, cast
 
 from config.server.mass_writing import write_to_all
 from config.server.server_sent import Connection, State, Update, Version
+from contests.site.live.own_parts import OwnParts
+from contests.site.live.page import PageState
 from contests.site.live.subscription import Subscription
 from contests.site.live.watch import MOST_TEAMS_A_POLL, BoardPageKey, ContestWatch, Poll
 from judging.errors import Refusal
@@ -39,12 +41,16 @@ class Polled(NamedTuple):
 
 
 class WatchedContest:
-    """`call` runs a function in a thread. `period` returns the seconds from one regular poll to the next."""
+    """`call` runs a poll in a thread. `period` returns the seconds from one regular poll to the next.
+
+    `call_apart` runs a function in another thread, which no poll waits for.
+    """
 
     def __init__(
         self,
         slug: str,
         call: Callable[[Callable[[], Any]], Awaitable[Any]],
+        call_apart: Callable[[Callable[[], Any]], Awaitable[Any]],
         period: Callable[[], float],
         with_priority: Callable[[], AbstractContextManager[None]] = nullcontext,
     ) -> None:
@@ -52,12 +58,15 @@ class WatchedContest:
         """In the order of their coming, which is also that of their places in memory."""
         self.is_blind = False
         self._call = call
+        self._call_apart = call_apart
         self._period = period
         self._with_priority = with_priority
         self._watch = ContestWatch(slug)
         self._polls = 0
         self._most_teams = MOST_TEAMS_A_POLL
         self._pages: dict[Subscription, Version] = {}
+        self._own_parts: dict[Subscription, Version] = {}
+        self._rendering: dict[Subscription, asyncio.Task[None]] = {}
         self._boards: dict[Subscription, BoardPageKey] = {}
         self._rows: dict[BoardPageKey, Version] = {}
         self._regular_poll = 0
@@ -78,6 +87,7 @@ class WatchedContest:
         if not self.readers[wanted]:
             del self.readers[wanted]
             self._pages.pop(wanted, None)
+            self._forget_own_parts(wanted)
 
     def hurry(self, wanted: Subscription) -> None:
         """Look at a team's page now. No other reader gets an event from that poll."""
@@ -115,8 +125,16 @@ class WatchedContest:
         if not urgent and not is_regular:
             return True
         self._polls += 1
+        look = partial(
+            self._watch.poll,
+            list(self.readers),
+            urgent=urgent,
+            is_regular=is_regular,
+            has_new_readers=bool(self._arrivals),
+            most_teams=self._most_teams,
+        )
         try:
-            polled = await self._call(partial(self._look, list(self.readers), urgent, is_regular=is_regular))
+            polled = await self._call(partial(self._look, look))
         except Exception as error:
             if not isinstance(error, Refusal):
                 logger.exception("the open pages of a contest could not be updated")
@@ -126,15 +144,22 @@ class WatchedContest:
         await self._tell(self._take(polled))
         return True
 
-    def _look(self, subscriptions: list[Subscription], urgent: set[Subscription], *, is_regular: bool) -> Polled:
+    def _look(self, look: Callable[[], Poll]) -> Polled:
         """This runs in the thread."""
-        poll = self._watch.poll(subscriptions, urgent=urgent, is_regular=is_regular, most_teams=self._most_teams)
+        poll = look()
         pages = _versions("page", poll.pages, self._pages, self._polls)
         return Polled(poll, pages, _versions("rows", poll.rows or {}, self._rows, self._polls))
 
     def _take(self, polled: Polled) -> set[Subscription]:
         """Make a poll's versions the present ones. Return the pages for which something has changed."""
         changed = _changed(polled.pages, self._pages)
+        for wanted in changed:
+            if _fingerprints(polled.pages[wanted]) != _fingerprints(self._pages.get(wanted)):
+                # Parts from before a change may show what the team must no longer see.
+                self._forget_own_parts(wanted)
+        for wanted in polled.poll.own_parts.keys() & self.readers.keys():
+            rendering = self._send_own_parts(wanted, polled.poll.own_parts[wanted])
+            self._rendering[wanted] = asyncio.create_task(rendering)
         self._pages |= {wanted: version for wanted, version in polled.pages.items() if wanted in self.readers}
         if polled.poll.boards is not None:
             changed_rows = _changed(polled.rows, self._rows)
@@ -144,13 +169,35 @@ class WatchedContest:
             self._boards, self._rows, self._regular_poll = polled.poll.boards, polled.rows, self._polls
         return changed
 
+    async def _send_own_parts(self, wanted: Subscription, render: Callable[[], OwnParts | None]) -> None:
+        """Render a team's submissions and send them. If that fails, its page fetches them."""
+        try:
+            parts = await self._call_apart(render)
+        except Refusal:
+            return
+        except Exception:
+            logger.exception("the submissions on a team's open page could not be rendered")
+            return
+        if parts:
+            self._own_parts[wanted] = Version("own", parts, self._polls)
+            await self._tell_settled(wanted)
+
+    def _forget_own_parts(self, wanted: Subscription) -> None:
+        self._own_parts.pop(wanted, None)
+        if rendering := self._rendering.pop(wanted, None):
+            rendering.cancel()
+
+    async def _tell_settled(self, wanted: Subscription) -> None:
+        """Bring a page's readers up to date, except those that still wait for their first events."""
+        settled = filterfalse(self._arrivals.__contains__, self.readers[wanted])
+        await write_to_all(settled, methodcaller("offer", self._update_of(wanted)))
+
     async def _tell(self, changed: set[Subscription]) -> None:
         """Send the changes, and then their first events to new readers."""
         for wanted in changed:
             # Readers come and go during the round.
             if wanted in self._pages:
-                settled = filterfalse(self._arrivals.__contains__, self.readers[wanted])
-                await write_to_all(settled, methodcaller("offer", self._update_of(wanted)))
+                await self._tell_settled(wanted)
         for (wanted, is_whole), readers in self._take_arrivals().items():
             if wanted in self._pages:
                 update = self._update_of(wanted) if is_whole else Update([self._pages[wanted]])
@@ -174,8 +221,12 @@ class WatchedContest:
         return ready
 
     def _update_of(self, wanted: Subscription) -> Update:
-        page, board = self._pages[wanted], self._boards.get(wanted)
-        return Update([page, self._rows[board]] if board else [page])
+        versions = [self._pages[wanted]]
+        if board := self._boards.get(wanted):
+            versions.append(self._rows[board])
+        if own_parts := self._own_parts.get(wanted):
+            versions.append(own_parts)
+        return Update(versions)
 
     def _end(self, subscriptions: Iterable[Subscription]) -> None:
         for wanted in subscriptions:
@@ -201,6 +252,10 @@ def _versions(name: str, states: Mapping[Any, State], present: Mapping[Any, Vers
         earlier = present.get(key)
         versions[key] = earlier.followed_by(state, poll) if earlier else Version(name, state, poll)
     return versions
+
+
+def _fingerprints(page: Version | None) -> dict[str, str]:
+    return cast("PageState", page.state).fingerprints if page else {}
 
 
 def _changed(new: Mapping[Key, Version], old: Mapping[Key, Version]) -> set[Key]:

@@ -183,21 +183,35 @@ def overview(viewer: Viewer) -> dict[str, Any]:
     assert team is not None
     shown = board_of(viewer.contest, viewer.access, now=viewer.now)
     own = own_board(viewer, shown).row_of(team.id)
-    sent = viewer.submissions.latest(SHOWN)
-    latest = entries(viewer, sent, shown)
-    listed = tasks(shown, own, viewer.solved_in_practice)
     return {
-        "board": shown,
+        **own_lists(viewer, shown),
         "row": shown.row_of(team.id) if shown.has_results else None,
         "reached": reached(own, shown) if own else "",
-        "tasks": listed,
-        "sections": by_part(viewer, listed),
-        "submissions": latest,
-        "sent": len(sent) if len(sent) < SHOWN else viewer.submissions.count(),
         "timeline": timeline_of(viewer),
         "final": final_of(viewer, shown),
         **viewer.page_facts,
     }
+
+
+def own_lists(viewer: Viewer, shown: Board) -> dict[str, Any]:
+    """Return the team's problems and latest submissions, for the page and for its stream."""
+    sent = viewer.submissions.latest(SHOWN)
+    latest = entries(viewer, sent, shown)
+    listed = own_tasks(viewer, shown)
+    return {
+        "board": shown,
+        "tasks": listed,
+        "sections": by_part(viewer, listed),
+        "submissions": latest,
+        "sent": len(sent) if len(sent) < SHOWN else viewer.submissions.count(),
+    }
+
+
+def own_tasks(viewer: Viewer, shown: Board) -> list[Task]:
+    """Return the problems with how far the reader's team is."""
+    assert viewer.team is not None
+    own = own_board(viewer, shown).row_of(viewer.team.id)
+    return tasks(shown, own, viewer.solved_in_practice)
 
 
 def tasks(board: Board, own: Row | None, solved_in_practice: Collection[str] = ()) -> list[Task]:

@@ -18,13 +18,13 @@ from contests.problems.own_types import is_own_type
 from contests.problems.statements.background import convert_again
 from contests.problems.statements.cache import ROOT, Download
 from contests.problems.statements.contents import extract_again
-from contests.scoreboard.board import board_of
-from contests.site.contest import SHOWN, by_part, tasks
+from contests.scoreboard.board import Board, board_of
+from contests.site.contest import SHOWN, by_part, own_tasks, tasks
 from contests.site.statement import StatementView, layout_of, statement_view
 from contests.site.submission import program_of
 from contests.site.submissions import entries
 from contests.site.submit import SubmitForm
-from contests.site.viewer import Viewer, own_board, viewer_of
+from contests.site.viewer import Viewer, viewer_of
 
 FILE_POLICY = "sandbox; default-src 'none'; style-src 'unsafe-inline'; img-src data:; font-src data:"
 """An SVG runs no script and loads nothing, also when it is opened by itself."""
@@ -190,16 +190,20 @@ def _own(viewer: Viewer, task: Assignment, board: Any, program: tuple[str, str],
     """Return what only a team sees: its state in the strip of letters, its tries, the form."""
     if viewer.team is None:
         return {"tasks": tasks(board, None)}
-    sent = viewer.submissions.latest(SHOWN, lane=task.lane_id)
-    latest = entries(viewer, sent, board)
+    tries = own_tries(viewer, task, board)
     form = SubmitForm(viewer, problem=task.slug, program=program)
     if is_own_type(task.lane.problem_type):
         # Its judge may look for this name. Other programs are named after their language and class.
         form.initial["file_name"] = file_name
-    form.propose_language(last_used=sent[0].language if sent else "")
+    form.propose_language(last_used=tries["last_language"])
+    return tries | {"form": form, "assignment": task}
+
+
+def own_tries(viewer: Viewer, task: Assignment, board: Board) -> dict[str, Any]:
+    """Return the team's tries at a problem and its strip of letters, for the page and for its stream."""
+    sent = viewer.submissions.latest(SHOWN, lane=task.lane_id)
     return {
-        "tasks": tasks(board, own_board(viewer, board).row_of(viewer.team.id), viewer.solved_in_practice),
-        "submissions": latest,
-        "form": form,
-        "assignment": task,
+        "submissions": entries(viewer, sent, board),
+        "tasks": own_tasks(viewer, board),
+        "last_language": sent[0].language if sent else "",
     }

@@ -188,8 +188,7 @@ def _in_exam(contest: Activity, sent: ContestSubmission, start: dict[str, Any], 
 def _unjudged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], waits: Waits) -> Entry:
     # The job was read a moment after the submission and may have a verdict by now, so the submission's state decides.
     job = counting_job(sent)
-    file = next((file.file_name for file in sent.submission.files.all()), "")
-    notes = _some(name_of(sent.language), file)
+    notes = _some(name_of(sent.language), sent.file_name)
     if job is None or sent.state == JobState.QUEUED:
         return _queued(contest, job, start, waits, notes=notes)
     if sent.state == JobState.RUNNING:

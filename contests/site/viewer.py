@@ -85,6 +85,11 @@ class Viewer:
         return OwnSubmissions(self.team, self.secrecy)
 
     @cached_property
+    def whole_board(self) -> Board:
+        """Return the scoreboard without a freeze. It has every team's results, so pages take `own_board`."""
+        return board_of(self.contest, self.access.to_own_results(), now=self.now)
+
+    @cached_property
     def problem_set(self) -> ProblemSet:
         """Return all problems of the contest, also those that this reader may not see."""
         return problem_set_of(self.contest)
@@ -189,7 +194,7 @@ def own_board(viewer: Viewer, shown: Board) -> Board:
     """Return the scoreboard with the team's own results. `shown` is the one that the team may see of all teams."""
     if viewer.access.ranking:
         return shown
-    whole = board_of(viewer.contest, viewer.access.to_own_results(), now=viewer.now)
+    whole = viewer.whole_board
     # That board knows every team's results, and its maxima would tell of them.
     entry = whole.rows.entries.get(str(viewer.team.id)) if viewer.team else None
     own = list(entry.stored.results()) if entry else []

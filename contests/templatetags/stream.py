@@ -8,7 +8,7 @@ from django.urls import reverse
 from django.utils.html import format_html
 from django.utils.translation import get_language
 
-from contests.site.live.fingerprints import STORED, Own, own_fingerprint, setup_fingerprint
+from contests.site.live.fingerprints import STORED, Own, features_fingerprint, own_fingerprint, setup_fingerprint
 from contests.site.live.subscription import PageKind, board_parameters
 
 register = template.Library()
@@ -35,17 +35,21 @@ def stream(context: Any) -> str:
         addresses = format_html(' data-self="{}" data-path="{}"', by_id, by_letter)
     if viewer.part_id:
         parameters["part"] = viewer.part_id
-    setup = own = ""
+    setup = own = features = ""
     if stored := request.META.get(STORED):
         setup = setup_fingerprint(viewer, stored.setup)
-        own = own_fingerprint(viewer, stored.own.get(request.user.pk, Own()))
+        rows = stored.own.get(request.user.pk, Own())
+        own = own_fingerprint(viewer, rows)
+        features = features_fingerprint(rows)
     return format_html(
-        '<div id="stream" data-address="{}?{}" data-kind="{}" data-stage="{}" data-setup="{}" data-own="{}"{} hidden></div>',
+        '<div id="stream" data-address="{}?{}" data-kind="{}" data-stage="{}"'
+        ' data-setup="{}" data-own="{}" data-features="{}"{} hidden></div>',
         reverse("events", args=[viewer.contest.slug]),
         urlencode(parameters),
         kind.value,
         viewer.stage,
         setup,
         own,
+        features,
         addresses,
     )

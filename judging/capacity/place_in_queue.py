@@ -6,8 +6,7 @@ from dataclasses import dataclass
 from typing import Any
 from uuid import UUID
 
-from django.db import connection
-
+from config.shared.database import prepared_cursor
 from judging.capacity.fallbacks import help_with_jobs, is_helped
 from judging.capacity.queries import PRIVATE_LANES
 from judging.capacity.waits import silence_limits
@@ -118,7 +117,7 @@ def waiting(job: Job) -> Waiting:
 
 def _among_rivals(job: Job, *, confined: bool) -> tuple[Waiting, bool]:
     values: dict[str, Any] = {"job": job.id, "lane": job.lane_id, "priority": job.priority, "place": job.place}
-    with connection.cursor() as cursor:
+    with prepared_cursor() as cursor:
         cursor.execute(_PLACE, {**values, **silence_limits(), "confined": confined})
         causes, ahead, of_other_events, runners, took, has_other_pools = cursor.fetchone()
     if causes and _left_to_fallback({job.id: causes}):
@@ -138,7 +137,7 @@ def _left_to_fallback(stopped: dict[UUID, list[str]]) -> set[UUID]:
 
 def obstacles_of(jobs: list[UUID]) -> dict[UUID, list[str]]:
     """Return the obstacles of those waiting jobs that no runner can claim."""
-    with connection.cursor() as cursor:
+    with prepared_cursor() as cursor:
         cursor.execute(_OBSTACLES, {"jobs": jobs, **silence_limits()})
         return {job: causes for job, causes in cursor.fetchall() if causes}
 

@@ -25,10 +25,10 @@ from contests.site.board_pages import PAGE_SIZE
 from judging.models import Result
 from tests.benchmarks.large_contest import LETTERS, LargeContest, large_contest
 from tests.benchmarks.measure import Figure, Spread, percentile, ratio
-from tests.benchmarks.scripted_page import SILENCE, stream_pause
+from tests.benchmarks.scripted_page import SILENCE, OwnList, stream_pause
 from tests.benchmarks.server import Server, serving
 from tests.benchmarks.size import Size
-from tests.benchmarks.streams import Stream
+from tests.benchmarks.streams import Stream, Told
 from tests.benchmarks.wire import Wire
 
 PAGE = "/contests/large"
@@ -64,24 +64,24 @@ class Crowd:
     tries_in_vain: int = 0
     spread: float = 1
     """The seconds over which the server has told its readers to come back."""
-    _own: dict[str, str] = field(default_factory=dict)
-    _loading: set[asyncio.Task[None]] = field(default_factory=set)
 
-    async def load(self, kind: str, path: str, cookie: str = "") -> None:
+    async def load(self, kind: str, path: str, cookie: str = "") -> str:
         began = time.monotonic()
         line = await Wire.open(self.port)
         answer = await line.get(path, Cookie=cookie)
         line.close()
         self.waits[kind].append(time.monotonic() - began)
         self.wrong += answer.status != 200
+        return answer.body.decode()
 
     async def open_board(self, query: str) -> None:
         self.boards.append(await self._come_back(f"{PAGE}/events?kind=scoreboard&language=en&{query}"))
 
     async def open_desk(self, cookie: str) -> None:
-        self.desks.append(await self._come_back(f"{PAGE}/events?kind=contest&language=en", cookie, partial(self._told, cookie)))
+        own = OwnList(partial(self.load, "pages of teams", PAGE, cookie))
+        self.desks.append(await self._come_back(f"{PAGE}/events?kind=contest&language=en", cookie, own.hear))
 
-    async def _come_back(self, address: str, cookie: str = "", hear: Callable[[dict[str, str]], None] | None = None) -> Stream:
+    async def _come_back(self, address: str, cookie: str = "", hear: Callable[[Told], None] | None = None) -> Stream:
         """Return a live stream. A page that is refused, or hears nothing, tries again. Raises RuntimeError."""
         # The loss of its stream was the first failure.
         for failures in range(1, MOST_TRIES + 1):
@@ -92,14 +92,6 @@ class Crowd:
             self.tries_in_vain += 1
             await asyncio.sleep(stream_pause(failures, self.spread))
         raise RuntimeError(f"A page got no stream in {MOST_TRIES} tries.")
-
-    def _told(self, cookie: str, fingerprints: dict[str, str]) -> None:
-        """Fetch a team's page when something of its own has changed."""
-        before, self._own[cookie] = self._own.get(cookie), fingerprints["own"]
-        if before not in (None, fingerprints["own"]):
-            task = asyncio.create_task(self.load("pages of teams", PAGE, cookie))
-            self._loading.add(task)
-            task.add_done_callback(self._loading.discard)
 
     async def wait_for_verdicts(self, accepted: int) -> None:
         """Wait until every open scoreboard has so many more solved problems than at first."""

@@ -15,10 +15,14 @@ SOLVERS = re.compile(r'class="count"[^>]*>(\d+)<')
 
 
 class Told(NamedTuple):
-    """What one piece of a stream says: how many problems are solved by all teams together, and the team's fingerprints."""
+    """What one piece of a stream says: how many problems are solved by all teams together, and the team's fingerprints.
+
+    `sent` is the team's list of submissions.
+    """
 
     solved: int | None
     fingerprints: dict[str, str] | None
+    sent: str | None
     spread: int | None
 
 
@@ -26,21 +30,22 @@ class Told(NamedTuple):
 def _read(piece: bytes) -> Told:
     """Readers of the same page get the same bytes, which refer to nothing before them."""
     text = zlib.decompressobj(-zlib.MAX_WBITS).decompress(piece.removeprefix(GZIP_HEAD))
-    solved = fingerprints = spread = None
+    solved = fingerprints = sent = spread = None
     for line in text.splitlines():
         if line.startswith(b"data: "):
             data = json.loads(line.removeprefix(b"data: "))
             fingerprints = data.get("fingerprints", fingerprints)
+            sent = data.get("parts", {}).get("sent", sent)
             spread = data.get("spread", spread)
             if "head" in data:
                 solved = sum(map(int, SOLVERS.findall(data["head"])))
-    return Told(solved, fingerprints, spread)
+    return Told(solved, fingerprints, sent, spread)
 
 
 class Stream(asyncio.Protocol):
     """One page's stream. `solved` has each count of solved problems with the moment at which it arrived."""
 
-    def __init__(self, request: bytes, on_fingerprints: Callable[[dict[str, str]], Any] | None) -> None:
+    def __init__(self, request: bytes, hear: Callable[[Told], Any] | None) -> None:
         self.solved: list[tuple[float, int]] = []
         self.status = 0
         self.bytes = 0
@@ -50,14 +55,14 @@ class Stream(asyncio.Protocol):
         self.heard_at = 0.0
         self.spread = 1
         self._request = request
-        self._on_fingerprints = on_fingerprints
+        self._hear = hear
         self._buffer = b""
 
     @classmethod
-    async def open(cls, port: int, address: str, cookie: str = "", on_fingerprints: Callable[[dict[str, str]], Any] | None = None) -> Self:
+    async def open(cls, port: int, address: str, cookie: str = "", hear: Callable[[Told], Any] | None = None) -> Self:
         """Return when the first event has arrived, or the stream was refused."""
         request = f"GET {address} HTTP/1.1\r\nHost: bench\r\nAccept-Encoding: gzip\r\nCookie: {cookie}\r\n\r\n".encode()
-        _, stream = await asyncio.get_running_loop().create_connection(lambda: cls(request, on_fingerprints), "127.0.0.1", port)
+        _, stream = await asyncio.get_running_loop().create_connection(lambda: cls(request, hear), "127.0.0.1", port)
         try:
             await stream.has_begun.wait()
         except asyncio.CancelledError:
@@ -108,5 +113,5 @@ class Stream(asyncio.Protocol):
         self.spread = told.spread or self.spread
         if told.solved is not None:
             self.solved.append((time.monotonic(), told.solved))
-        if told.fingerprints and self._on_fingerprints:
-            self._on_fingerprints(told.fingerprints)
+        if self._hear:
+            self._hear(told)

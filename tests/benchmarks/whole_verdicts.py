@@ -3,6 +3,7 @@
 import asyncio
 import hashlib
 import json
+import re
 import time
 from base64 import b64encode
 from collections.abc import Iterator, Sequence
@@ -35,6 +36,7 @@ from tests.benchmarks.measure import Figure, in_turn, ratio
 from tests.benchmarks.opening import stored_in, team_sessions
 from tests.benchmarks.pairs import Act
 from tests.benchmarks.scratch import direct
+from tests.benchmarks.scripted_page import OwnList
 from tests.benchmarks.server import Server, serving
 from tests.benchmarks.size import Size
 from tests.benchmarks.streams import Stream
@@ -129,12 +131,11 @@ def rate_with_pages(server: Server, crew: Sequence[load.Machine], teams: Iterato
     async def work(machine: load.Machine, page: OpenPage) -> None:
         wire = await Wire.open(server.port, machine.token)
         for _ in range(JOBS_PER_RUNNER):
-            await send_form(wire, page.session)
-            is_waiting = await page.fetch_after_change()
+            submission = await send_form(wire, page.session)
+            await page.wait_until_shown(submission)
             await verdict(wire)
             # Another runner may have this team's job.
-            while is_waiting:
-                is_waiting = await page.fetch_after_change()
+            await page.wait_until_shown(submission, state='data-verdict="Accepted: A"')
         wire.close()
         page.stream.close()
 
@@ -150,39 +151,37 @@ def rate_with_pages(server: Server, crew: Sequence[load.Machine], teams: Iterato
 
 
 class OpenPage:
-    """Fetches a team's page whenever its stream tells of a change, as contests/static/site/live.js does."""
+    """A team's page with its stream."""
 
     def __init__(self, port: int, session: str) -> None:
         self.session = session
         self._port = port
         self._cookie = f"{settings.SESSION_COOKIE_NAME}={session}"
-        self._own: str | None = None
-        self._has_changed = asyncio.Event()
+        self._list = OwnList(self._fetch)
 
     async def open(self) -> None:
         address = f"{PAGE}/events?kind=contest&language=en"
-        self.stream = await Stream.open(self._port, address, self._cookie, self._hear)
+        self.stream = await Stream.open(self._port, address, self._cookie, self._list.hear)
         assert self.stream.status == 200, self.stream.status
 
-    def _hear(self, fingerprints: dict[str, str]) -> None:
-        before, self._own = self._own, fingerprints["own"]
-        if before not in (None, self._own):
-            self._has_changed.set()
+    async def wait_until_shown(self, submission: str, *, state: str = "") -> None:
+        """Wait until the page has this submission's row, whose next attribute begins with `state`. Raises TimeoutError."""
+        row = re.compile(rf'data-id="{submission}"\s+{state}')
+        while not row.search(self._list.html):
+            self._list.has_changed.clear()
+            await asyncio.wait_for(self._list.has_changed.wait(), LONGEST_WAIT_SECONDS)
 
-    async def fetch_after_change(self) -> bool:
-        """Return True if the page still waits for a verdict. Raises TimeoutError."""
-        await asyncio.wait_for(self._has_changed.wait(), LONGEST_WAIT_SECONDS)
-        self._has_changed.clear()
+    async def _fetch(self) -> str:
         wire = await Wire.open(self._port)
         # Not marked as a poll: this scenario keeps the server busy, and it then refuses polls.
         answer = await wire.get(PAGE, Cookie=self._cookie)
         wire.close()
         assert answer.status == 200, answer
-        return b"data-waiting" in answer.body
+        return answer.body.decode()
 
 
-async def send_form(wire: Wire, session: str) -> None:
-    """Submit a new program, as the script of a team's page does."""
+async def send_form(wire: Wire, session: str) -> str:
+    """Submit a new program, as the script of a team's page does. Return the submission's id."""
     form = urlencode({"key": "bench", "problem": "A", "language": "python3", "code": runs.fresh_program("python3")})
     head = [
         f"POST {PAGE}/submit HTTP/1.1",
@@ -195,6 +194,7 @@ async def send_form(wire: Wire, session: str) -> None:
     ]
     answer = await wire.send("\r\n".join([*head, "", form]).encode())
     assert answer.status == 201, answer
+    return str(json.loads(answer.body)["id"])
 
 
 def prove() -> str:

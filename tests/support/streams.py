@@ -30,12 +30,16 @@ class Told:
 
     def __init__(self):
         self.events = []
-        self.facts, self.parts, self.rows = {}, {}, {}
+        self.facts, self.parts, self.rows, self.own_parts = {}, {}, {}, {}
 
     def take(self, name, data):
         if name == "page":
             self.parts |= data.get("parts", {})
             self.facts |= {key: value for key, value in data.items() if key != "parts"}
+            if "fingerprints" in data:
+                self.own_parts = {}
+        elif name == "own":
+            self.own_parts = data["parts"]
         elif name == "rows":
             earlier, self.rows = self.rows, self.rows | data
             for key in data.keys() & {"ranks", "results"}:
@@ -45,7 +49,7 @@ class Told:
 
     @property
     def text(self) -> str:
-        return " ".join([*self.parts.values(), *self.rows.get("results", ())])
+        return " ".join([*self.parts.values(), *self.own_parts.values(), *self.rows.get("results", ())])
 
     def table_rows(self) -> list[str]:
         rows = [["", *cells] for cells in zip(self.rows.get("ranks", ()), self.rows.get("results", ()), strict=True)]
@@ -68,11 +72,18 @@ class Told:
         for name, html in {**self.parts, "time-left": self.facts["clock"]}.items():
             if part := fresh.find(id=name):
                 assert _plain(_parsed(html.replace("data-kept", ""))) == _plain(part), name
+        for name, html in self.own_parts.items():
+            # The script puts the parts within these in their places.
+            own = _parsed(html)
+            for inner in own.find_all(id=list(self.parts)):
+                inner.replace_with(_parsed(self.parts[inner["id"]]))
+            assert _plain(own) == _plain(fresh.find(id=name)), name
         stream = fresh.find(id="stream")
         assert self.facts["stage"] == stream["data-stage"]
         if stream["data-own"]:
             told = self.facts["fingerprints"]
-            assert (told["setup"], told["own"]) == (stream["data-setup"], stream["data-own"])
+            for name in ("setup", "own", "features"):
+                assert told[name] == stream[f"data-{name}"], name
 
 
 class OpenStream(Told):

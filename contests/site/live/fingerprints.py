@@ -1,4 +1,4 @@
-"""Short texts that change when an open page of a team must fetch its own parts again.
+"""Short texts that change when an open page of a team needs its own parts again.
 
 A page has the fingerprints that it was rendered with, and its stream tells the present ones. They change only with what the team
 may learn: otherwise the moment of an event would give a hidden result away.
@@ -135,9 +135,9 @@ def setup_fingerprint(viewer: Viewer, setup: str) -> str:
 
 
 def own_fingerprint(viewer: Viewer, own: Own) -> str:
-    """Return what changes with a team's own rows, as far as it may see them."""
+    """Return what changes with a team's submissions, as far as it may see them."""
     secrecy = viewer.secrecy
-    known: list[str | None] = [own.of_features]
+    known: list[str | None] = []
     for in_part in own.sent:
         sight = secrecy.sight(in_part.part, late_lane=in_part.late_lane)
         known.append(in_part.identities)
@@ -148,6 +148,11 @@ def own_fingerprint(viewer: Viewer, own: Own) -> str:
             known.append(in_part.results)
             known.append(in_part.progress if secrecy.feedback.first_failed else None)
     return _digest(known)
+
+
+def features_fingerprint(own: Own) -> str:
+    """Return what changes with the features' rows about a team, such as comments and grades."""
+    return _digest(own.of_features)
 
 
 def _digest(values: object) -> str:

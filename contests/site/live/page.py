@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Any
 
 from django.template.loader import render_to_string
@@ -15,8 +16,9 @@ from contests.site.board_rows import affiliations_at, own_results
 from contests.site.cells import decimals_at, rank_cells, reached, row_key
 from contests.site.confinement import is_working
 from contests.site.contest import Task, tasks
-from contests.site.live.fingerprints import Own, own_fingerprint
+from contests.site.live.fingerprints import Own, features_fingerprint, own_fingerprint
 from contests.site.live.memo import Memo
+from contests.site.live.own_parts import TEMPLATES, OwnParts, render_own_parts
 from contests.site.live.snapshot import Audience, Snapshot
 from contests.site.live.subscription import PageKind, Subscription, parsed
 from contests.site.timeline import timeline_of
@@ -35,6 +37,12 @@ class PageState:
     facts: dict[str, Any]
     clock_key: Hashable
     clock: str = field(compare=False)
+
+    @property
+    def fingerprints(self) -> dict[str, str]:
+        """Return those of a team's page. A scoreboard has none."""
+        found: dict[str, str] = self.facts.get("fingerprints", {})
+        return found
 
     def whole(self) -> dict[str, Any]:
         return {**self.facts, "parts": self.parts, "clock": self.clock}
@@ -56,7 +64,8 @@ class OwnFacts:
 
     team: Participant
     rows: Own
-    news: Sequence[Callable[[Subscription, Viewer, Participant], Iterable[LivePart]]]
+    news: Sequence[Callable[[Subscription, Viewer, Participant], Iterable[LivePart]]] | None
+    """None if the poll did not read them."""
 
 
 class PageRenderer:
@@ -70,7 +79,7 @@ class PageRenderer:
         self._memo = memo
         self._once = once
         self._audience: Audience = snapshot.audience(wanted.reader, wanted.part)
-        self._viewer: Viewer = replace(self._audience.viewer, team=own.team) if own else self._audience.viewer
+        self._viewer: Viewer = snapshot.viewer_as(own.team, self._audience) if own else self._audience.viewer
         self._parts: dict[str, str] = {}
         self._facts: dict[str, Any] = {"stage": self._shared("stage", lambda: self._audience.viewer.stage)}
         self._final: Publication | None = None
@@ -93,6 +102,15 @@ class PageRenderer:
         clock_key = self._audience.fingerprint, self._final and self._final.id
         clock = self._shared(clock_key, lambda: self._render("site/clock.html", final=self._final))
         return PageState(self._parts, self._facts, clock_key, clock)
+
+    def own_parts(self, state: PageState, earlier: PageState) -> Callable[[], OwnParts | None] | None:
+        """Return what renders the team's submissions, if they have changed between these states."""
+        now, before = state.fingerprints, earlier.fingerprints
+        if self._wanted.kind not in TEMPLATES or not now or not before:
+            return None
+        if (now["own"], now["first"]) == (before["own"], before["first"]):
+            return None
+        return partial(render_own_parts, self._wanted, self._snapshot, self._viewer)
 
     def _add_standings(self) -> None:
         query = parsed(self._wanted.query)
@@ -142,7 +160,7 @@ class PageRenderer:
     def _add_news(self, own: OwnFacts) -> None:
         disqualification = getattr(own.team, "disqualification", None)
         self._parts["standing"] = self._part("site/standing.html", disqualification and (disqualification.reason,), {})
-        for parts_of in own.news:
+        for parts_of in own.news or ():
             for part in parts_of(self._wanted, self._audience.viewer, own.team):
                 self._parts[part.id] = self._part(part.template, part.key, part.facts)
 
@@ -152,6 +170,7 @@ class PageRenderer:
         self._facts["fingerprints"] = {
             "setup": self._audience.fingerprint,
             "own": own_fingerprint(self._viewer, own.rows),
+            "features": features_fingerprint(own.rows),
             # Another team's verdict can decide that this team was the first to solve.
             "first": ",".join(sorted(first)),
         }

@@ -4,9 +4,10 @@ import random
 import re
 import time
 from collections import defaultdict
-from collections.abc import Collection, Hashable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from itertools import islice
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -19,11 +20,12 @@ from contests.access import Access, Role
 from contests.models import Activity, Participant
 from contests.registry import NEWS
 from contests.site.board_pages import HALL_COLUMN, hall_page, page_for
-from contests.site.live.fingerprints import Own, read_stored
+from contests.site.live.fingerprints import Own, Stored, read_stored
 from contests.site.live.memo import Memo
+from contests.site.live.own_parts import OwnParts
 from contests.site.live.page import OwnFacts, PageRenderer, PageState
 from contests.site.live.rows import RenderedRows, RowsState
-from contests.site.live.snapshot import Snapshot
+from contests.site.live.snapshot import Moment, Snapshot, read_moment
 from contests.site.live.subscription import PageKind, Subscription, parsed
 from contests.site.scoreboard import has_table
 
@@ -56,6 +58,8 @@ class Poll:
 
     pages: dict[Subscription, PageState] = field(default_factory=dict)
     refused: set[Subscription] = field(default_factory=set)
+    own_parts: dict[Subscription, Callable[[], OwnParts | None]] = field(default_factory=dict)
+    """What renders the submissions of each team's page on which they have changed. A poll does not wait for that."""
     boards: dict[Subscription, BoardPageKey] | None = None
     rows: dict[BoardPageKey, RowsState] | None = None
 
@@ -65,6 +69,9 @@ class _Checked(NamedTuple):
 
     due_at: float
     version: Hashable
+    state: PageState
+    commits: str | None
+    """Those of the snapshot in which all of the page was checked. None if its news were left out."""
 
 
 class ContestWatch:
@@ -77,6 +84,8 @@ class ContestWatch:
         self._rendered: dict[tuple[Access, str | None, str], RenderedRows] = {}
         self._news: list[Mapping[str, str]] = []
         """The versions of each of NEWS."""
+        self._settled: Snapshot | None = None
+        """That of the last regular poll, if it left no page for later."""
 
     def poll(
         self,
@@ -84,17 +93,23 @@ class ContestWatch:
         *,
         urgent: Collection[Subscription],
         is_regular: bool,
+        has_new_readers: bool = True,
         most_teams: int = MOST_TEAMS_A_POLL,
     ) -> Poll:
         """Look at the `urgent` pages. A regular poll also looks at the scoreboards, at everybody's access, and at the teams that are due.
 
         Only the clock may cause a regular poll. If a verdict did, readers of a frozen scoreboard could tell when it came.
         """
-        setup = read_stored(self._slug, ()).setup
+        moment = read_moment()
+        if not urgent and not has_new_readers and self._is_quiet(moment):
+            return Poll()
+        # An urgent poll is about submissions. The news can wait for the next regular one.
+        with_news = is_regular or has_new_readers or not self._checked.keys() >= set(urgent)
+        stored = read_stored(self._slug, {wanted.reader.account for wanted in islice(urgent, most_teams)})
         contest = next(iter(_contests(self._slug)), None)
         if contest is None:
             return Poll(refused=set(subscriptions))
-        snapshot = Snapshot(contest, setup)
+        snapshot = Snapshot(contest, stored.setup, moment)
         self._memo.clean()
         looked_at = subscriptions if is_regular else urgent
         found = Poll(refused={wanted for wanted in looked_at if not _is_allowed(wanted, snapshot)})
@@ -104,17 +119,28 @@ class ContestWatch:
         allowed = looked_at
         if found.refused:
             allowed = [wanted for wanted in looked_at if wanted not in found.refused]
-        if len(shared) < len(looked_at):
+        if with_news and len(shared) < len(looked_at):
             self._news = [news.versions(contest) for news in NEWS]
         if is_regular and len(self._checked) > len(looked_at) - len(shared):
             self._checked = {wanted: self._checked[wanted] for wanted in allowed if wanted in self._checked}
         due = self._due(allowed, urgent, snapshot, most_teams)
-        teams = self._own_facts([wanted for wanted in due if wanted.reader.team], snapshot)
+        of_teams = [wanted for wanted in due if wanted.reader.team]
+        teams = self._own_facts(of_teams, snapshot, stored, with_news=with_news)
         # The scoreboard is read last, so that it is as new as can be when it is sent.
         if is_regular:
             self._add_rows(found, allowed, snapshot)
         self._add_pages(found, [wanted for wanted in due if wanted not in found.refused], teams, snapshot)
+        if is_regular:
+            self._settled = snapshot if len(of_teams) < most_teams else None
         return found
+
+    def _is_quiet(self, moment: Moment) -> bool:
+        """Return True if a regular poll would find nothing new."""
+        now = time.monotonic()
+        for checked in self._checked.values():
+            if checked.due_at <= now and checked.commits != moment.commits:
+                return False
+        return self._settled is not None and self._settled.holds_at(moment)
 
     def _add_rows(self, found: Poll, subscriptions: Iterable[Subscription], snapshot: Snapshot) -> None:
         found.boards = {}
@@ -158,11 +184,13 @@ class ContestWatch:
             checked = self._checked.get(wanted)
             if not wanted.reader.team:
                 shared.append(wanted)
-            elif checked is None or (urgent and wanted in urgent):
-                # If it does not get its turn now, the next regular poll finds it so.
-                self._checked.pop(wanted, None)
+            elif checked is None:
+                due_at[wanted] = -2.0
+            elif urgent and wanted in urgent:
                 # A verdict goes before the first events of new streams.
-                due_at[wanted] = -3.0 if checked else -2.0
+                due_at[wanted] = -3.0
+                # If it does not get its turn now, the next regular poll finds it so.
+                self._checked[wanted] = checked._replace(due_at=-3.0, commits=None)
             elif checked.version != self._version(wanted, snapshot):
                 due_at[wanted] = -1.0
             elif checked.due_at <= now:
@@ -180,13 +208,30 @@ class ContestWatch:
             if wanted.reader.team and own is None:
                 found.refused.add(wanted)
                 continue
+            renderer = PageRenderer(wanted, snapshot, own, memo=self._memo, once=once)
             try:
                 with override(wanted.language):
-                    found.pages[wanted] = PageRenderer(wanted, snapshot, own, memo=self._memo, once=once).state()
+                    state = renderer.state()
             except Http404:
                 found.refused.add(wanted)
+                continue
             if own:
-                self._checked[wanted] = _Checked(time.monotonic() + self._pause(own), self._version(wanted, snapshot))
+                earlier = self._checked.get(wanted)
+                if earlier and (render := renderer.own_parts(state, earlier.state)):
+                    found.own_parts[wanted] = render
+                state = self._note_check(wanted, state, own, snapshot)
+            found.pages[wanted] = state
+
+    def _note_check(self, wanted: Subscription, state: PageState, own: OwnFacts, snapshot: Snapshot) -> PageState:
+        """Remember a team's page until its next check. Return its state, with the earlier news if none were read."""
+        due_at = time.monotonic() + self._pause(own)
+        if own.news is None:
+            earlier = self._checked[wanted]
+            state = replace(state, parts=earlier.state.parts | state.parts)
+            self._checked[wanted] = _Checked(due_at, earlier.version, state, commits=None)
+        else:
+            self._checked[wanted] = _Checked(due_at, self._version(wanted, snapshot), state, snapshot.commits)
+        return state
 
     def _pause(self, own: OwnFacts) -> float:
         """Return the seconds until a team's page is checked again."""
@@ -199,14 +244,24 @@ class ContestWatch:
         # Pages that were opened together must not be due together for ever.
         return seconds * random.uniform(0.8, 1)
 
-    def _own_facts(self, subscriptions: list[Subscription], snapshot: Snapshot) -> dict[Subscription, OwnFacts]:
-        """Read these pages' teams. One that was removed is left out."""
+    def _own_facts(
+        self,
+        subscriptions: list[Subscription],
+        snapshot: Snapshot,
+        stored: Stored,
+        *,
+        with_news: bool,
+    ) -> dict[Subscription, OwnFacts]:
+        """Read these pages' teams, of which `stored` may have some. One that was removed is left out."""
         if not subscriptions:
             return {}
         readers = {wanted.reader.team: wanted.reader.account for wanted in subscriptions}
-        stored = read_stored(self._slug, readers.values())
+        if not stored.own.keys() >= set(readers.values()):
+            stored = read_stored(self._slug, readers.values())
         teams = {str(team.id): team for team in _teams(snapshot.contest.id, [UUID(team) for team in readers])}
-        news = [one.read(snapshot.contest, teams, versions) for one, versions in zip(NEWS, self._news, strict=True)]
+        news = None
+        if with_news:
+            news = [one.read(snapshot.contest, teams, versions) for one, versions in zip(NEWS, self._news, strict=True)]
         found = {}
         for wanted in subscriptions:
             team, account = wanted.reader.team, wanted.reader.account

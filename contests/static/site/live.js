@@ -13,6 +13,8 @@
   const isTeam = Boolean(document.getElementById("notice"));
   const POLL = (isBoard ? 10 : 15) * SECOND;
   const WAITING_POLL = 2 * SECOND;
+  // On these pages the stream brings the team's submissions, shortly after it has told that they have changed.
+  const OWN_PARTS_WAIT = ["contest", "problem"].includes(page.kind) ? 5 * SECOND : 0;
   const LONGEST_PAUSE = 40 * SECOND;
   // A proxy that collects the stream lets nothing through. Later, the server sends a ping every 15 seconds.
   const FIRST_SILENCE = 10 * SECOND;
@@ -30,8 +32,9 @@
   let isBehind = false;
   // What the stream has told; null while there is none, or while it has told nothing.
   let told = null;
-  // The fingerprints of what the page has fetched.
-  const shown = { setup: page.setup, own: page.own, first: "" };
+  // The fingerprints of what the page shows.
+  const shown = { setup: page.setup, own: page.own, features: page.features, first: "" };
+  const differs = (name) => told?.fingerprints && told.fingerprints[name] !== shown[name];
   // Over so many milliseconds the open pages spread what they would all do at once.
   let spread = SECOND;
   let heardAt = new Date();
@@ -78,6 +81,7 @@
     source = new EventSource(address);
     source.addEventListener("page", ({ data }) => receivePage(JSON.parse(data)));
     source.addEventListener("rows", ({ data }) => receiveRows(JSON.parse(data)));
+    source.addEventListener("own", ({ data }) => receiveOwn(JSON.parse(data)));
     source.addEventListener("ping", ({ data }) => {
       spread = Math.max(JSON.parse(data).spread, 1) * SECOND;
       streamFailures = 0;
@@ -157,8 +161,19 @@
     const isOwnNew = own() !== ownBefore;
     // The last fetched page may have been ahead of the stream. That must not delay the verdict.
     if (isOwnNew) mismatches = 0;
-    if (!isBoard) fetchIfOutdated();
+    // A new stream brings no submissions that changed before it began.
+    if (!isBoard) fetchIfOutdated(whole ? 0 : OWN_PARTS_WAIT);
     if (isOwnNew) tell("own");
+  }
+
+  function receiveOwn({ parts }) {
+    alive();
+    if (!differs("own") && !differs("first")) return;
+    Object.assign(shown, { own: told.fingerprints.own, first: told.fingerprints.first });
+    // The list of problems holds parts that the stream keeps current by themselves.
+    show({ ...parts, ...told.parts });
+    cancel(refresh);
+    fetchIfOutdated();
   }
 
   function receiveRows({ whole, head, ranks, results }) {
@@ -182,11 +197,11 @@
 
   // The page's own address.
 
-  function fetchIfOutdated() {
-    const differs = (name) => told?.fingerprints && told.fingerprints[name] !== shown[name];
+  function fetchIfOutdated(ownPartsWait = 0) {
     if (!fetchedParts().length) return;
     const wait = Math.max(fetchBackOff.left, mismatches ? backOff(mismatches) / 2 : 0);
-    if (differs("own") || differs("first")) within(wait, refresh);
+    if (differs("features")) within(wait, refresh);
+    else if (differs("own") || differs("first")) within(Math.max(wait, ownPartsWait), refresh);
     // That is so for all teams at once, and a page costs more than a stream.
     else if (differs("setup")) within(wait + Math.random() * 3 * spread, refresh);
     // A place in the queue changes with other teams' submissions.
@@ -207,13 +222,14 @@
     const isShown = await fetchParts().finally(() => (isFetching = false));
     if (isShown && first !== undefined) shown.first = first;
     // A page can be newer than the stream for a while, or come from a proxy's cache.
-    const isSettled = isShown && shown.own === told?.fingerprints?.own && shown.setup === told?.fingerprints?.setup;
+    const isSettled = isShown && told?.fingerprints && !["setup", "own", "features"].some(differs);
     mismatches = isSettled || wanted !== JSON.stringify(told?.fingerprints) ? 0 : mismatches + 1;
     fetchIfOutdated();
   }
 
   // Return true if the page now shows what its address gives. A problem's page asks by the problem's id: letters can change.
   async function fetchParts() {
+    const ownBefore = shown.own;
     const answer = await polls.get((page.self ?? location.pathname) + location.search, etag ? { "If-None-Match": etag } : {});
     const text = await answer?.text().catch(() => null);
     if (typeof text !== "string" || answer.status >= 500) {
@@ -240,12 +256,14 @@
     else heard();
     document.getElementById("gone")?.toggleAttribute("hidden", answer.status !== 404);
     if (isRefused) return false;
+    // The stream has overtaken this answer.
+    if (shown.own !== ownBefore && shown.own !== now.own) return false;
     if (now.path && now.path !== location.pathname) history.replaceState(null, "", now.path + location.search);
     tell("fetched", fresh);
     if (now.stage !== page.stage) tell("stage");
     const isWhole = updateFrom(fresh);
     etag = isWhole ? (answer.headers.get("ETag") ?? "") : "";
-    if (isWhole) Object.assign(shown, { setup: now.setup, own: now.own });
+    if (isWhole) Object.assign(shown, { setup: now.setup, own: now.own, features: now.features });
     return isWhole;
   }
 

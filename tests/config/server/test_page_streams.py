@@ -5,6 +5,7 @@ import signal
 import socket
 import time
 from contextlib import ExitStack
+from functools import partial
 from types import SimpleNamespace
 from uuid import uuid4
 
@@ -19,8 +20,11 @@ from contests.clarifications import questions as clarifications
 from contests.models import Clarification, Participant
 from contests.serving import page_streams, watched_contest
 from contests.serving.page_streams import CROWD, MOST_OF_A_TEAM
+from contests.site.live.own_parts import OwnParts
+from contests.site.live.page import PageState
 from contests.site.live.rows import RowsState
 from contests.site.live.subscription import PageKind, Reader, Subscription
+from contests.site.live.watch import ContestWatch, Poll
 from judging.errors import StorageUnavailable
 from tests.factories import ParticipantFactory, logged_in
 from tests.support.live_server import Server
@@ -57,7 +61,7 @@ def test_streams_carry_changes_and_end_with_their_readers_right(cup, server):
     cup.judged(cup.ravens, "Accepted")
     clarifications.announce(cup.activity, "Sums fit into 64 bits.", by="user:1")
     until(lambda: all("solved at minute" in stream.text for stream in (board, wall)) and "64 bits" in own.text, SOON)
-    until(lambda: "64 bits" in other.text, SOON)
+    until(lambda: "64 bits" in other.text and "Accepted: A" in own.text, SOON)
 
     board.assert_shows(visitor.get("/contests/cup/scoreboard"))
     own.assert_shows(ravens.get("/contests/cup"))
@@ -150,7 +154,7 @@ def test_streams_end_when_polls_fail_even_if_the_task_wakes_between_them(monkeyp
         raise StorageUnavailable
 
     async def is_ended():
-        contest = watched_contest.WatchedContest("cup", failing, period=lambda: 0.02)
+        contest = watched_contest.WatchedContest("cup", failing, failing, period=lambda: 0.02)
         connection = Connection({"headers": []}, send=None)
         contest.join(Subscription(Reader(), PageKind.SCOREBOARD, "en"), connection)
         polling = asyncio.create_task(contest.keep_polling())
@@ -206,3 +210,59 @@ def test_while_first_events_are_late_new_streams_are_refused_and_afterwards_take
         assert not taken.done()
 
     asyncio.run(asyncio.wait_for(play(), SOON))
+
+
+async def wait_until_sent(sent, wanted, text):
+    while text not in sent[wanted]:
+        await asyncio.sleep(0.001)
+
+
+def test_a_slow_rendering_delays_nobody_and_is_not_sent_after_a_further_change(monkeypatch):
+    slow, quick = (Subscription(Reader(Role.TEAM, name), PageKind.CONTEST, "en") for name in ("slow", "quick"))
+    fingerprints = {slow: {"own": "waiting"}, quick: {"own": "waiting"}}
+    rows = {}
+
+    def poll(*_, **__):
+        pages = {wanted: PageState({}, {"fingerprints": told}, None, "") for wanted, told in fingerprints.items()}
+        renders = {wanted: rows.pop(wanted) for wanted in list(rows)}
+        return Poll(pages, own_parts=renders)
+
+    monkeypatch.setattr(ContestWatch, "poll", poll)
+
+    async def play():
+        may_finish = asyncio.Event()
+        sent = {slow: b"", quick: b""}
+
+        async def call(act):
+            return act()
+
+        async def call_apart(html):
+            if html == "slow verdict":
+                await may_finish.wait()
+            return OwnParts({"sent": html})
+
+        told = partial(wait_until_sent, sent)
+        contest = watched_contest.WatchedContest("cup", call, call_apart, period=lambda: 0.005)
+        tasks = [asyncio.create_task(contest.keep_polling())]
+        for wanted in sent:
+
+            async def send(message, wanted=wanted):
+                sent[wanted] += message.get("body", b"")
+
+            connection = Connection({"headers": []}, send)
+            contest.join(wanted, connection)
+            tasks.append(asyncio.create_task(connection.follow()))
+            await told(wanted, b"waiting")
+
+        fingerprints.update({slow: {"own": "judged"}, quick: {"own": "judged"}})
+        rows.update({slow: "slow verdict", quick: "quick verdict"})
+        await told(quick, b"quick verdict")
+        fingerprints[slow] = {"own": "judged", "setup": "exam"}
+        await told(slow, b"exam")
+        may_finish.set()
+        for mark in ("later", "last"):
+            fingerprints[quick] = {"own": mark}
+            await told(quick, mark.encode())
+        return sent[slow]
+
+    assert b"verdict" not in asyncio.run(asyncio.wait_for(play(), SOON))

@@ -2,7 +2,6 @@
 
 import re
 from datetime import timedelta
-from urllib.parse import urlsplit
 
 import pytest
 from django.db import connection
@@ -25,69 +24,15 @@ from judging.models import LeaseToken
 from judging.queue import Report
 from judging.queue.finished_tests import note_tests
 from tests import factories
-from tests.factories import ParticipantFactory, logged_in
+from tests.factories import ParticipantFactory
 from tests.support.ledger import damage
 from tests.support.levels import first_in_gate
+from tests.support.open_pages import Pages
 from tests.support.parts import give_extra_time
 from tests.support.reading import elements
-from tests.support.streams import Told, stream_address
 
 BOARDS = ["/scoreboard", "/scoreboard?page=2", "/scoreboard?q=ott", "/scoreboard?group=north", "/hall"]
 OF_A_TEAM = ["", "/problems/A", "/clarifications", "/submissions"]
-
-
-class OpenPage(Told):
-    """A page and its stream, without the server between them."""
-
-    def __init__(self, client, door, reader):
-        super().__init__()
-        self.fresh = lambda: client.get(f"/contests/cup{door}")
-        self.wanted = Subscription.of(reader, QueryDict(urlsplit(stream_address(self.fresh())).query))
-        self.is_refused = False
-        self._states = {}
-
-    def receive(self, poll):
-        self.is_refused = self.wanted in poll.refused
-        for name, state in (("page", poll.pages.get(self.wanted)), ("rows", poll.rows.get(poll.boards.get(self.wanted)))):
-            if state is None:
-                continue
-            data = state.changes_since(self._states[name]) if name in self._states else state.whole()
-            self._states[name] = state
-            if data:
-                self.take(name, data)
-        if self.wanted not in poll.boards:
-            self.rows = {}
-            self._states.pop("rows", None)
-
-
-class Pages:
-    """The open pages of the cup."""
-
-    def __init__(self, cup):
-        self._cup = cup
-        self._watch = watch.ContestWatch("cup")
-        self.open = []
-
-    def add(self, door, team=None, language="en"):
-        client = logged_in(team.user) if team else self._cup.browser(Role.PUBLIC)
-        client.cookies["django_language"] = language
-        reader = Reader(Role.TEAM, str(team.id), team.user_id) if team else Reader()
-        self.open.append(OpenPage(client, door, reader))
-        return self.open[-1]
-
-    def poll(self):
-        """Look at every page, and return those that got an event."""
-        wanted = {page.wanted for page in self.open}
-        found = self._watch.poll(wanted, urgent=wanted, is_regular=True)
-        for page in self.open:
-            page.events.clear()
-            page.receive(found)
-        return [page for page in self.open if page.events]
-
-    def assert_fresh(self):
-        self.poll()
-        for page in self.open:
-            page.assert_shows(page.fresh())
 
 
 @pytest.fixture

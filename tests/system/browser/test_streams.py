@@ -8,9 +8,9 @@ from django.db import connection
 from playwright.sync_api import expect
 
 from config.shared.database import database_now
-from contests.access import Role
+from contests.access import Feedback, Role
 from contests.clarifications import questions as clarifications
-from contests.models import Participant
+from contests.models import ContestOptions, Participant
 from judging import queue
 from tests import factories
 from tests.support.browser import LAPTOP, PHONE
@@ -121,6 +121,27 @@ def test_a_submission_and_its_verdict_come_over_the_stream_that_was_open(cup, br
     page.locator("#spoken").get_by_text("Accepted: A").wait_for()
     assert not kinds & {"document", "eventsource"}
     assert_equal_to_fresh(page)
+
+
+@pytest.mark.parametrize("door", ["", "/problems/A"])
+@pytest.mark.parametrize(("when", "title"), [("running", "Accepted"), ("frozen", "Accepted"), ("exam", "Received")])
+def test_a_page_fetches_nothing_for_a_verdict(cup, browser_of, shoot, door, *, when, title):
+    if when == "exam":
+        ContestOptions.objects.update_or_create(activity=cup.activity, defaults={"feedback": Feedback.EXAM})
+    else:
+        cup.at(when)
+    page = opened(browser_of(Role.TEAM, PHONE if door else LAPTOP), door)
+    # A busy machine can make the page try. It must show the verdict without an answer.
+    page.route("**/*", lambda route: route.abort() if route.request.resource_type == "fetch" else route.continue_())
+
+    cup.sent(cup.ravens)
+    page.locator("#sent [data-waiting]").wait_for()
+    cup.judge("Accepted")
+
+    page.locator(f"#sent [data-verdict='{title}: A']").wait_for()
+    assert ("Accepted" in page.locator("main").text_content()) is (title == "Accepted")
+    assert_equal_to_fresh(page)
+    shoot(page, f"stream-{when}-{'problem' if door else 'contest'}")
 
 
 def test_a_hidden_tab_gives_up_its_stream_and_catches_up_when_it_is_shown(cup, browser_of):
