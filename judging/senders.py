@@ -13,7 +13,7 @@ from config.shared.atomic import Step, before_commit
 from config.shared.database import prepared_cursor
 from judging.models import Lane
 
-_HOLD = """
+HOLD_LANE = """
 SELECT FROM judging_lane l, pg_advisory_xact_lock_shared(hashtextextended('terms ' || l.id, 0))
 WHERE l.id = %s FOR KEY SHARE OF l
 """
@@ -23,7 +23,7 @@ _WAIT = "SELECT pg_advisory_xact_lock(hashtextextended('terms ' || lane, 0)) FRO
 def hold_lane(lane: UUID) -> None:
     """Wait for a change that is committing. What later statements read of the lane's terms holds until this transaction ends."""
     with prepared_cursor() as cursor:
-        cursor.execute(_HOLD, [lane])
+        cursor.execute(HOLD_LANE, [lane])
 
 
 def after_senders(lanes: QuerySet[Lane], then: Step | None = None) -> None:

@@ -5,8 +5,9 @@ claim. psycopg forgets all of them when a transaction is rolled back. Use this o
 whose parameters keep their types: None, or a longer integer, makes another prepared statement.
 """
 
+import time
 from datetime import datetime, timedelta
-from typing import Any, Self
+from typing import Any, NamedTuple, Self
 
 import psycopg
 from django.db import DEFAULT_DB_ALIAS, connections
@@ -91,7 +92,18 @@ def prepared_cursor() -> CursorWrapper:
 
 def database_now() -> datetime:
     """The database's clock: a web node's own may be wrong by hours."""
-    with connections[DEFAULT_DB_ALIAS].cursor() as cursor:
+    with prepared_cursor() as cursor:
         cursor.execute("SELECT judge_now()")
         now: datetime = cursor.fetchone()[0]
     return now
+
+
+class ClockReading(NamedTuple):
+    """The database's time, and this process's `time.monotonic` when the answer was there."""
+
+    now: datetime
+    read_at: float
+
+
+def read_clock() -> ClockReading:
+    return ClockReading(database_now(), time.monotonic())

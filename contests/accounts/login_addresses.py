@@ -9,11 +9,11 @@ from datetime import timedelta
 from typing import Any, NamedTuple
 
 import structlog
-from django.db import IntegrityError, connection
+from django.db import IntegrityError
 from django.db.models import Exists, F, OuterRef, Q, QuerySet
 from django.http import HttpRequest
 
-from config.shared.database import Clock
+from config.shared.database import Clock, prepared_cursor
 from contests.hidden_twins import upgraded_at
 from contests.models import Activity, ContestSubmission, Operator, Participant
 from contests.models.logins import Computer, LoginAddress
@@ -71,7 +71,7 @@ def note_visits(contest: str, visits: Iterable[Visit]) -> None:
 def _store(contest: str, visits: list[Visit]) -> None:
     accounts, addresses = [visit.account for visit in visits], [visit.address for visit in visits]
     values: dict[str, Any] = {"contest": contest, "accounts": accounts, "addresses": addresses, "every": NOTED_EVERY}
-    with connection.cursor() as cursor:
+    with prepared_cursor() as cursor:
         cursor.execute(_NOTE, values)
 
 

@@ -84,12 +84,11 @@ def unchosen_language(
     return {"language": CPYTHON, BY_DEFAULT: True}
 
 
-def with_default_python(assignment: Assignment, props: str) -> str:
+def with_default_python(props: str, *, prefers_pypy: bool) -> str:
     """Return the props with the problem's present default, if they ask for that."""
     members = read_object(props) if BY_DEFAULT in props else {}
     if members.get(BY_DEFAULT) is not True or members.get("language") not in PYTHONS:
         return props
-    prefers_pypy = PyPyByDefault.objects.filter(assignment=assignment).exists()
     members["language"] = PYPY if prefers_pypy else CPYTHON
     return json.dumps(members, separators=(",", ":"))
 
@@ -101,7 +100,8 @@ def give_default_python(assignment: Assignment) -> None:
         waiting = Job.objects.filter(lane=assignment.lane_id, state=JobState.QUEUED, fence=0)
         unchosen = waiting.filter(submission__props__contains=BY_DEFAULT)
         sent = dict(unchosen.values_list("submission", "submission__props"))
-        due = {props: with_default_python(assignment, props) for props in set(sent.values())}
+        prefers_pypy = bool(sent) and PyPyByDefault.objects.filter(assignment=assignment).exists()
+        due = {props: with_default_python(props, prefers_pypy=prefers_pypy) for props in set(sent.values())}
     for submission, props in sent.items():
         if due[props] != props:
             queue.amend(submission, props=due[props], reason="the problem's default Python has changed")

@@ -88,8 +88,8 @@ def send(request: HttpRequest, slug: str) -> HttpResponse:
         return redirect("contest", slug)
     if not request.user.is_authenticated:
         return unsent(request, request.POST.get("code", ""), back=reverse("contest", args=[slug]))
-    arrived = arrival(request.META)
     viewer = viewer_of(request, slug)
+    arrived = arrival(request.META, viewer.reading)
     if viewer.team is None:
         return redirect("scoreboard", slug)
     form = SubmitForm(viewer, request.POST, request.FILES)

@@ -240,8 +240,16 @@ class SubmitForm(forms.Form):
         task, sources = given["task"], given["sources"]
         text = "\0".join(decode(source.content)[0] for source in sources).replace("\r\n", "\n")
         doubt = f"{task.lane_id} {hashlib.sha256(text.encode()).hexdigest()}"
-        if given["asked"] == doubt or is_repeat(self.team, task, given["key"]):
+        if given["asked"] == doubt:
             return
+        question = self._question(given, text)
+        if question and not is_repeat(self.team, self.contest, given["key"]):
+            self.add_error(None, question)
+            self._show(asked=doubt)
+
+    def _question(self, given: dict[str, Any], text: str) -> str:
+        """Return why this is probably a mistake, or nothing."""
+        task, sources = given["task"], given["sources"]
         meant = self._named_for(given["name"])
         for_unit_tests = files_to_send(self.versions.get(task.id))
         # A single file for unit tests can have any name.
@@ -250,17 +258,16 @@ class SubmitForm(forms.Form):
         sent_names = {file.name for file in (*sources, *self.files.getlist("file"))}
         if missing := [name for name in expected if name not in sent_names]:
             words = _("Missing: %(names)s. To send it anyway, submit once more.")
-            self.add_error(None, words % {"names": ", ".join(missing)})
-        elif meant and meant != task.slug and not expected:
+            return words % {"names": ", ".join(missing)}
+        if meant and meant != task.slug and not expected:
             words = _("The file is named for %(meant)s. To send it to %(chosen)s, submit once more.")
-            self.add_error(None, words % {"meant": meant, "chosen": task.slug})
-        elif not given.get("file") and text in self._starters(task).values():
-            self.add_error(None, _("You have not changed the starter code. To send it as it is, submit once more."))
-        elif before := self._sent_before(task, sources):
+            return words % {"meant": meant, "chosen": task.slug}
+        if not given.get("file") and text in self._starters(task).values():
+            return _("You have not changed the starter code. To send it as it is, submit once more.")
+        if before := self._sent_before(task, sources):
             at = format_html('<time data-time="{}">{}</time>', before.isoformat(), before.strftime("%H:%M"))
-            self.add_error(None, format_html(_("You sent this program to {} at {}. To send it again, submit once more."), task.slug, at))
-        if self.errors:
-            self._show(asked=doubt)
+            return format_html(_("You sent this program to {} at {}. To send it again, submit once more."), task.slug, at)
+        return ""
 
     def _sent_before(self, task: Assignment, sources: list[Source]) -> datetime | None:
         """Return when the team sent this very program to this problem; None when it never did."""
@@ -311,17 +318,8 @@ class SubmitForm(forms.Form):
         if slug not in self.tasks:
             self.add_error("problem", _("Choose the problem."))
             return None
-        return self._for_sending(self.tasks[slug])
-
-    def _for_sending(self, shared: Assignment) -> Assignment | None:
-        """Submitting follows the model's relations to times and limits, so it needs a model of its own."""
-        assignment = next(iter(_with_contest(shared.id)), None)
-        if assignment is None:
-            self.add_error("problem", GONE)
-        else:
-            # The form knows it by this letter, also if the jury has just changed that.
-            assignment.slug = shared.slug
-        return assignment
+        # Requests share this model. `submit` reads the problem's times and limits anew, under its lock.
+        return self.tasks[slug]
 
     def _answers(self, sources: list[Source], task: Assignment) -> Language:
         """Refuse what cannot be answers, whichever language is chosen. An ICPC package also takes them without an archive."""
@@ -357,11 +355,6 @@ class SubmitForm(forms.Form):
             only = _("Problem %(letter)s takes only: %(languages)s.") % facts
             self.add_error("language", only if taken else translated(NONE_OFFERED, self.contest))
         return found
-
-
-@prepared
-def _with_contest(assignment: Parameter) -> QuerySet[Assignment]:
-    return Assignment.objects.filter(id=assignment).select_related("problem", "lane", "round__activity__options")
 
 
 @prepared

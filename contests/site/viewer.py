@@ -1,5 +1,6 @@
 """The reader of a contest's pages: role, team, access and time."""
 
+import time
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
@@ -7,10 +8,10 @@ from functools import cached_property
 from typing import Any, Self, TypeVar
 
 from django.contrib.auth.models import User
-from django.db.models import QuerySet
+from django.db.models import Exists, OuterRef, QuerySet
 from django.http import Http404, HttpRequest
 
-from config.shared.database import database_now
+from config.shared.database import Clock, ClockReading, read_clock
 from config.shared.limit import reaches
 from config.shared.pages.blanks import Blank, is_for_newcomers
 from config.shared.pages.refusals import LoginNeeded
@@ -48,6 +49,8 @@ class Viewer:
     timetable: Timetable = field(default_factory=Timetable)
     part_id: str = ""
     """The part that the page is about, if any."""
+    reading: ClockReading | None = None
+    """When `now` was read, if that was for this reader."""
 
     def looking_at(self, part_id: str) -> Self:
         """Return the same reader with the clock of this part."""
@@ -222,15 +225,15 @@ def viewer_of(request: HttpRequest, slug: str) -> Viewer:
 
 def viewer_from_afar(user: Any, slug: str) -> Viewer:
     """Return the same reader for a page that shows only the contest's times. That is no visit, and needs no room."""
+    # A team always knows its contest.
+    if user.is_authenticated and (teams := _teams(slug, user.pk)):
+        (team,) = teams
+        reading = ClockReading(team.now, time.monotonic())
+        return _viewer(team.activity, Role.TEAM, team, reading, may_be_interrupted=team.is_interrupted)
     contest = known_contest(user, slug)
     if contest is None:
         raise Http404 if user.is_authenticated else LoginNeeded
-    teams = _teams(contest.id, user.pk) if user.is_authenticated else []
-    if not teams:
-        return _viewer(contest, _role_of(user, contest), None)
-    (team,) = teams
-    team.activity = contest
-    return _viewer(contest, Role.TEAM, team)
+    return _viewer(contest, _role_of(user, contest), None)
 
 
 def viewer_as(team: Participant) -> Viewer:
@@ -239,8 +242,12 @@ def viewer_as(team: Participant) -> Viewer:
 
 
 @prepared
-def _teams(contest: Parameter, account: Parameter) -> QuerySet[Participant]:
-    return Participant.objects.filter(activity=contest, user=account).select_related("disqualification").order_by()
+def _teams(slug: Parameter, account: Parameter) -> QuerySet[Any]:
+    """Return an account's team with its contest. `now` is the clock, and `is_interrupted` says if the contest has any interruption."""
+    teams = Participant.objects.filter(activity__slug=slug, user=account).order_by()
+    interruptions = Interruption.objects.filter(activity=OuterRef("activity"))
+    teams = teams.select_related("disqualification", "activity__options")
+    return teams.annotate(now=Clock(), is_interrupted=Exists(interruptions))
 
 
 @prepared
@@ -249,15 +256,23 @@ def interruptions_of(contest: Parameter) -> QuerySet[Interruption]:
     return Interruption.objects.filter(activity=contest).order_by("starts_at")
 
 
-def _viewer(contest: Activity, role: Role, team: Participant | None) -> Viewer:
+def _viewer(
+    contest: Activity,
+    role: Role,
+    team: Participant | None,
+    reading: ClockReading | None = None,
+    *,
+    may_be_interrupted: bool = True,
+) -> Viewer:
     own = team.id if team else None
     times = contest.timetable(own)
-    now = database_now()
+    reading = reading or read_clock()
+    now = reading.now
     secret = secret_lanes_of(contest, own, at=now)
     access = access_to(contest, role, at=now, team=own, timetable=times, secret_lanes=secret)
-    interruptions = interruptions_of(contest.id)
+    interruptions = interruptions_of(contest.id) if may_be_interrupted else []
     stopped = contest.interruption_at(now) if interruptions else None
-    return Viewer(contest, role, team, access, now, stopped, times).having(interruptions=interruptions)
+    return Viewer(contest, role, team, access, now, stopped, times, reading=reading).having(interruptions=interruptions)
 
 
 def _newcomer(request: HttpRequest, contest: Activity) -> Viewer:

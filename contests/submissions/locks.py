@@ -13,7 +13,7 @@ from config.shared.prepared import Parameter, prepared
 from config.shared.turns import take_turn
 from contests.errors import NotEnrolled, ProblemUnknown
 from contests.models import Assignment, Participant
-from judging.senders import hold_lane
+from judging.senders import HOLD_LANE, hold_lane
 
 # The row locks come last, after the whole of FROM.
 _HOLD = """
@@ -22,15 +22,22 @@ SELECT p.id FROM contests_participant p JOIN contests_activity a ON a.id = p.act
     pg_advisory_xact_lock_shared(hashtextextended(%s, 0)) AS turn_in_contest
 WHERE p.id = %s FOR KEY SHARE OF p, a
 """
+# PostgreSQL runs the subquery of EXISTS only when it has a row of FROM, so the lane is held last.
+# Otherwise a sender could deadlock with a change that has locked the contest and waits for the lane.
+_HOLD_WITH_LANE = f"SELECT EXISTS ({HOLD_LANE}) FROM ({_HOLD}) place"
 
 
-def hold_place(team: Participant) -> None:
+def hold_place(team: Participant, *, lane: UUID | None = None) -> None:
     """Keep a team and its contest from being erased, and the contest from becoming a shadow.
 
-    Raises NotEnrolled if the team was erased meanwhile.
+    With a `lane`, then do what `hold_lane` does. Raises NotEnrolled if the team was erased meanwhile.
     """
+    place = [_subject(team.id), _subject(team.activity_id), team.id]
     with prepared_cursor() as cursor:
-        cursor.execute(_HOLD, [_subject(team.id), _subject(team.activity_id), team.id])
+        if lane is None:
+            cursor.execute(_HOLD, place)
+        else:
+            cursor.execute(_HOLD_WITH_LANE, [lane, *place])
         found = cursor.fetchone()
     if found is None:
         raise NotEnrolled
@@ -51,6 +58,11 @@ def hold_problem(assignment: Assignment) -> Assignment:
 
 @prepared
 def _with_contest(assignment: Parameter) -> QuerySet[Assignment]:
+    return with_contest(assignment)
+
+
+def with_contest(assignment: Parameter) -> QuerySet[Assignment]:
+    """Return the query for a problem whose lane is held."""
     found = Assignment.objects.filter(id=assignment)
     return found.select_related("round__activity__options", "round__activity__shadow")
 

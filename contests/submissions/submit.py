@@ -4,15 +4,16 @@ A submission counts from the moment its request arrived. One that arrived after 
 it is judged after everybody else's, and the jury can let it count. Practice after the end consists of such submissions.
 """
 
-import time
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from datetime import datetime, timedelta
+from functools import partial
 from typing import Any
 from uuid import UUID
 
-from django.db.models import QuerySet, Value
+from django.db.models import IntegerField, OuterRef, QuerySet, Subquery
 
-from config.shared.database import database_now
+from config.shared.database import ClockReading, database_now, read_clock
 from config.shared.prepared import Parameter, prepared
 from contests.access import Phase, Role, access_to, window_of
 from contests.errors import ActivityClosed, Disqualified, LanguageRefused, NotEnrolled, ProblemUnknown
@@ -21,11 +22,11 @@ from contests.problems.default_python import with_default_python
 from contests.problems.languages import refused_language
 from contests.problems.offered import require_allowed
 from contests.situations.terms import Terms, most_submissions, terms_of
-from contests.submissions.locks import hold_place, hold_problem
+from contests.submissions.locks import hold_place, with_contest
 from judging import queue
 from judging.alerts import forget_failures, noting_failure
-from judging.errors import NotFound, RateLimited, SubmissionLimit
-from judging.models import present_version
+from judging.errors import KeyReused, NotFound, RateLimited, SubmissionLimit
+from judging.models.present import present_version_id
 from judging.queue import NewSubmission, Receipt, SourceFile
 from judging.queue.submit import submit_described
 
@@ -38,38 +39,50 @@ LONGEST_UPLOAD = timedelta(seconds=30)
 and decide after it what to send."""
 
 
-def arrival(environ: Mapping[str, Any]) -> datetime:
+def arrival(environ: Mapping[str, Any], clock: ClockReading | None = None) -> datetime:
     """Return when a request arrived, by the database's clock. Its own server only says how long ago that was.
 
-    The clock is read first: the database's own delay makes the moment earlier, so it cannot make a submission late.
+    The database's own delay makes the moment earlier, so it cannot make a submission late.
+    A caller that has read the `clock` during this request passes it.
     """
-    now = database_now()
+    now, read_at = clock or read_clock()
     began: float | None = environ.get("asgi.scope", {}).get("assize.arrived")
-    ago = timedelta(seconds=0 if began is None else time.monotonic() - began)
+    ago = timedelta(seconds=0 if began is None else read_at - began)
     return now - min(ago, LONGEST_UPLOAD)
 
 
-def admit(participant: Participant, assignment: Assignment, *, key: str | None, at: datetime, terms: Terms | None = None) -> None:
-    """Refuse what the contest does not take now. Pages and the API ask before they store a file, and `submit` asks again.
+def admit(participant: Participant, assignment: Assignment, *, key: str | None, at: datetime) -> None:
+    """Refuse what the contest does not take now. The APIs ask before they store a file, and `submit` checks it all again.
 
-    A retry of an accepted submission passes even if the contest has closed since. `terms` are the team's, if they were read already.
+    A retry of an accepted submission passes even if the contest has closed since.
     Raises ActivityClosed, Disqualified, SubmissionLimit, RateLimited.
     """
-    if is_repeat(participant, assignment, key):
-        return
+    contest = assignment.round.activity
+    terms = _terms(participant, assignment, at)
+    with _unless_repeat(participant, contest, key):
+        _require_open(participant, assignment, terms, at=at)
+        at_most = most_submissions(terms, assignment.lane_id, participant.id)
+        per_minute = contest.submissions_per_minute
+        queue.require_allowance(participant.id, assignment.lane_id, at_most=at_most, per_minute=per_minute)
+
+
+@contextmanager
+def _unless_repeat(participant: Participant, contest: Activity, key: str | None) -> Iterator[None]:
+    """Let the retry of an accepted submission pass this block's refusals."""
+    try:
+        yield
+    except (ActivityClosed, Disqualified, RateLimited, SubmissionLimit):
+        # Asked last: what fills a limit may be its own twin, accepted a moment ago.
+        if not is_repeat(participant, contest, key):
+            raise
+
+
+def _require_open(participant: Participant, assignment: Assignment, terms: Terms, *, at: datetime) -> None:
+    """Raises Disqualified, ActivityClosed."""
     if disqualification_of(participant):
         raise Disqualified
-    terms = terms or _terms(participant, assignment, at)
-    try:
-        if terms.phase is Phase.COMING or _is_closed_copy(assignment, at):
-            raise ActivityClosed
-        per_minute = assignment.round.activity.submissions_per_minute
-        at_most = most_submissions(terms, assignment.lane_id, participant.id)
-        queue.require_allowance(participant.id, assignment.lane_id, at_most=at_most, per_minute=per_minute)
-    except (ActivityClosed, RateLimited, SubmissionLimit):
-        # Asked again: what fills the limit may be its own twin, accepted a moment ago.
-        if not is_repeat(participant, assignment, key):
-            raise
+    if terms.phase is Phase.COMING or _is_closed_copy(assignment, at):
+        raise ActivityClosed
 
 
 def _terms(participant: Participant, assignment: Assignment, at: datetime) -> Terms:
@@ -91,11 +104,12 @@ def admit_language(participant: Participant, assignment: Assignment, *, props: s
 
     Raises LanguageRefused.
     """
-    if options_of(assignment.round.activity).languages and not is_repeat(participant, assignment, key):
+    contest = assignment.round.activity
+    if options_of(contest).languages and not is_repeat(participant, contest, key):
         require_allowed(assignment, props)
     lane = assignment.lane
     refused = refused_language(lane.problem_type, lane.config, props)
-    if refused is not None and not is_repeat(participant, assignment, key):
+    if refused is not None and not is_repeat(participant, contest, key):
         language, taken = refused
         raise LanguageRefused(f"This problem does not take {language[:100]!r}. It takes: {', '.join(taken)[:1000]}.")
 
@@ -116,46 +130,62 @@ def submit(
     `at` is its `arrival`, None: now. `by` is the actor, if not the team's account.
     Raises what `admit` and the queue's submit raise.
     """
-    arrived = at or database_now()
-
-    def describe() -> NewSubmission:
-        hold_place(participant)
-        present = hold_problem(assignment)
-        return _described(participant, present, files=files, props=props, key=key, at=arrived)
-
-    receipt = submit_described(describe, actor=by or f"user:{participant.user_id}")
+    describe = partial(_described, participant, assignment, files=files, props=props, key=key, at=at or database_now())
+    actor = by or f"user:{participant.user_id}"
+    try:
+        receipt = submit_described(describe, actor=actor)
+    except KeyReused:
+        # It may be a true repeat, whose letter stands for another problem or version by now.
+        receipt = submit_described(partial(describe, is_key_used=True), actor=actor)
     forget_failures()
     return receipt
 
 
 def _described(
     participant: Participant,
-    assignment: Assignment,
+    chosen: Assignment,
     *,
     files: tuple[SourceFile, ...],
     props: str,
     key: str | None,
     at: datetime,
+    is_key_used: bool = False,
 ) -> NewSubmission:
-    """Return a submission as the queue takes it. Raises what `admit` raises, also while the contest shadows another system."""
-    shadow = getattr(assignment.round.activity, "shadow", None)
+    """Take a sender's locks, and return the submission as the queue takes it. The queue checks its limits.
+
+    Raises NotEnrolled, ProblemUnknown, Disqualified, and ActivityClosed, also while the contest shadows another system.
+    """
+    hold_place(participant, lane=chosen.lane_id)
+    # A query of its own: one that waits for a lock does not see what was committed meanwhile.
+    found = _as_it_is_now(chosen.id)
+    if not found:
+        raise ProblemUnknown
+    assignment = found[0]
+    contest, version, rivals = assignment.round.activity, assignment.present_version, assignment.rivals
+
+    shadow = getattr(contest, "shadow", None)
     if shadow and shadow.is_active:
         raise ActivityClosed
     terms = _terms(participant, assignment, at)
-    admit(participant, assignment, key=key, at=at, terms=terms)
-    assignment, version = _as_sent_before(participant, assignment, key) or (assignment, _version(assignment))
+    with _unless_repeat(participant, contest, key):
+        _require_open(participant, assignment, terms, at=at)
+
+    if is_key_used or version is None:
+        assignment, version = _as_sent_before(participant, assignment, key) or (assignment, version)
+    if version is None:
+        raise ProblemUnknown
     return NewSubmission(
         lane=assignment.lane_id,
         version=version,
         files=files,
-        organization=assignment.round.activity.organization_id,
+        organization=contest.organization_id,
         author=participant.id,
-        props=with_default_python(assignment, props),
+        props=with_default_python(props, prefers_pypy=assignment.prefers_pypy),
         props_as_sent=props,
         thread_key=_thread_key(participant, assignment),
         at_most=most_submissions(terms, assignment.lane_id, participant.id),
-        per_minute=assignment.round.activity.submissions_per_minute,
-        rivals=len(_rivals(assignment.round.activity_id)),
+        per_minute=contest.submissions_per_minute,
+        rivals=rivals,
         key=key,
         scope=_scope(participant),
         arrived_at=at,
@@ -163,9 +193,23 @@ def _described(
     )
 
 
-def is_repeat(participant: Participant, assignment: Assignment, key: str | None) -> bool:
+class _Count(Subquery):
+    template = "(SELECT count(*) FROM (%(subquery)s) counted)"
+    output_field = IntegerField()
+
+
+@prepared
+def _as_it_is_now(assignment: Parameter) -> QuerySet[Any]:
+    """Return a problem with its `present_version`, and its contest's number of `rivals` as far as it matters to the queue."""
+    teams = Participant.objects.filter(activity=OuterRef("round__activity")).order_by()
+    rivals = _Count(teams.values("activity")[:MOST_RIVALS])
+    found = with_contest(assignment).select_related("pypy_by_default").order_by()
+    return found.annotate(present_version=present_version_id(), rivals=rivals)
+
+
+def is_repeat(participant: Participant, contest: Activity, key: str | None) -> bool:
     """Return True if this participant has sent something under this key before."""
-    return key is not None and queue.known_key(assignment.round.activity.organization_id, _scope(participant), key)
+    return key is not None and queue.known_key(contest.organization_id, _scope(participant), key)
 
 
 def _as_sent_before(participant: Participant, assignment: Assignment, key: str | None) -> tuple[Assignment, UUID] | None:
@@ -217,24 +261,10 @@ def takes_submissions(activity: Activity) -> bool:
     return not (times.is_over(at=now) if times.parts else window_of(activity).has_ended(now))
 
 
-def _version(assignment: Assignment) -> UUID:
-    """Raises ProblemUnknown when the problem has no version."""
-    version = present_version(assignment)
-    if version is None:
-        raise ProblemUnknown
-    return version.id
-
-
 def _thread_key(participant: Participant, assignment: Assignment) -> str | None:
     if assignment.round.activity.grain == Grain.CONTESTANT:
         return f"contestant:{participant.id}:assignment:{assignment.id}"
     return None
-
-
-@prepared
-def _rivals(activity: Parameter) -> QuerySet[Participant, tuple[int]]:
-    """Return a row for each who takes part, as far as it matters to the queue."""
-    return Participant.objects.filter(activity=activity).order_by().values_list(Value(1))[:MOST_RIVALS]
 
 
 def _scope(participant: Participant) -> str:

@@ -6,7 +6,7 @@ import hashlib
 import os
 import shutil
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from datetime import datetime, timedelta
 from pathlib import Path
@@ -31,6 +31,8 @@ START_BYTES = 100
 LARGE_BYTES = 64 * 1024**2
 TRUSTED_SECONDS = 300
 """For this long, a large file that has not changed is not hashed again. Each failing job and each try to resume asks."""
+LOCK = "SELECT count(pg_advisory_xact_lock(key)) FROM unnest(%s::bigint[]) key"
+"""Locks content until the transaction ends, so that no other process stores or removes it. It takes `lock_keys`."""
 
 
 def blob_name(sha256: str) -> str:
@@ -129,17 +131,17 @@ def overwrite(name: str, content: File) -> None:
 def remove_unless_referred_to(sha256: str) -> None:
     """Remove content without rows. Its rows are gone for good by now, or a crash here could leave one without content."""
     with one_transaction():
-        lock(sha256)
+        with prepared_cursor() as cursor:
+            cursor.execute(LOCK, [lock_keys([sha256])])
         if not StoredFile.objects.filter(sha256=sha256).exists():
             with storage():
                 default_storage.delete(blob_name(sha256))
 
 
-def lock(sha256: str) -> None:
-    """Lock this content until the transaction ends, so that no other process stores or removes it."""
-    key = int.from_bytes(bytes.fromhex(sha256)[:8], signed=True)
-    with prepared_cursor() as cursor:
-        cursor.execute("SELECT pg_advisory_xact_lock(%s)", [key])
+def lock_keys(digests: Iterable[str]) -> list[int]:
+    """Return the numbers of the locks for this content."""
+    # Every transaction locks in this order, so that two never wait for each other.
+    return [int.from_bytes(bytes.fromhex(sha256)[:8], signed=True) for sha256 in sorted(digests)]
 
 
 @contextmanager

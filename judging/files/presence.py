@@ -7,7 +7,7 @@ import math
 import re
 import secrets
 import socket
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from functools import partial
@@ -23,7 +23,7 @@ from config.shared.database import prepared_cursor
 from config.shared.errors import NotStored
 from config.shared.turns import take_turn
 from judging.errors import StorageBusy, StorageUnavailable
-from judging.files.blobs import open_file, overwrite, start_of, storage
+from judging.files.blobs import LOCK, lock_keys, open_file, overwrite, start_of, storage
 from judging.models import StorageMarker, StoredFile
 from judging.transactions import let_go, one_read, one_transaction, side_write
 
@@ -52,6 +52,7 @@ SELECT coalesce((SELECT text FROM judging_storagemarker WHERE id = 1), ''),
     (SELECT left(encode(sha256(textsend(concat(current_database(), extract(epoch FROM min(applied))))), 'hex'), 32)
         FROM django_migrations)
 """
+_LOCK_AND_READ_ID = f"SELECT (SELECT text FROM judging_storagemarker WHERE id = 1) FROM ({LOCK}) locked"
 _trying = ThreadPoolExecutor(1, thread_name_prefix="storage")
 """A storage that hangs, as one on a network may, holds this thread and no other."""
 
@@ -127,11 +128,17 @@ def require_storage() -> None:
         let_go()  # A slow upload must not keep one.
 
 
-def require_storage_for_rows() -> None:
-    """Call this in the transaction that adds stored files. The site's first file sets its id. Raises as `require_storage`."""
-    site = _read_site()
-    if site.marker and site.marker == _known.marker and not _known.away:
+def lock_for_rows(digests: Iterable[str]) -> None:
+    """Lock this content in the transaction that adds its rows, and require the storage.
+
+    The site's first file sets its id. Raises as `require_storage`.
+    """
+    with prepared_cursor() as cursor:
+        cursor.execute(_LOCK_AND_READ_ID, [lock_keys(digests)])
+        [marker] = cursor.fetchone()
+    if marker and marker == _known.marker and not _known.away:
         return
+    site = _read_site()
     if not site.marker and not site.has_files:
         _set_first_id(math.inf)
     if why_away():

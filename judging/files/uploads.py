@@ -18,9 +18,10 @@ from django.core.files.base import ContentFile
 from django.core.files.storage import default_storage
 
 from config.shared.database import Clock
+from config.shared.inserts import insert
 from judging.errors import ChecksumMismatch, FileRequired, PayloadTooLarge, Refusal, StorageUnavailable
-from judging.files.blobs import blob_name, local_path, lock, open_checked, overwrite, remove_unless_referred_to, storage, sync_folder
-from judging.files.presence import FOLDER, in_time, last_known, require_storage, require_storage_for_rows, why_away
+from judging.files.blobs import blob_name, local_path, open_checked, overwrite, remove_unless_referred_to, storage, sync_folder
+from judging.files.presence import FOLDER, in_time, last_known, lock_for_rows, require_storage, why_away
 from judging.models import StoredFile
 from judging.text import storable
 from judging.transactions import one_transaction
@@ -145,8 +146,7 @@ class Draft:
 
 def keep_all(rows: Mapping[Draft, StoredFile]) -> None:
     """Store the drafts and their rows in one transaction. Raises StorageUnavailable, StorageBusy."""
-    # Every transaction locks in this order, so that two never wait for each other.
-    drafts = sorted(rows, key=lambda draft: draft.sha256)
+    drafts = list(rows)
     if local_path(FOLDER) is None:
         require_storage()
         # An upload can take longer than a transaction may be idle. Under the lock it is only checked.
@@ -154,11 +154,10 @@ def keep_all(rows: Mapping[Draft, StoredFile]) -> None:
             draft._upload_unless_whole()
     try:
         with one_transaction():
-            require_storage_for_rows()
+            lock_for_rows(draft.sha256 for draft in drafts)
             for draft in drafts:
-                lock(draft.sha256)
                 draft._move(draft.sha256)
-            StoredFile.objects.bulk_create(rows.values())
+            insert(list(rows.values()))
     except Exception:
         with suppress(Refusal):
             for draft in drafts:

@@ -39,10 +39,14 @@ class Covered:
         selected = f"SELECT uuid_send({self.thread}), {self.key}::text, {self.form} FROM {self.rows}"
         return f"{selected} WHERE {self.thread} {{}} ORDER BY {self.thread}"
 
+    def one(self, key: str) -> str:
+        """Return the query for the form of one row, as JSON text. `key` is SQL."""
+        return f"SELECT {self.form} FROM {self.rows} WHERE {self.key} = {key}"
+
     def read(self, key: UUID) -> dict[str, Any] | None:
         """Return the form of one row, None when there is none."""
         with prepared_cursor() as cursor:
-            cursor.execute(f"SELECT {self.form} FROM {self.rows} WHERE {self.key} = %s", [key])
+            cursor.execute(self.one("%s"), [key])
             found = cursor.fetchone()
         return json.loads(found[0]) if found else None
 

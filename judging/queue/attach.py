@@ -5,6 +5,7 @@ from uuid import UUID
 
 from django.db import IntegrityError
 
+from config.shared.inserts import insert
 from judging.errors import AttemptFileDuplicate, FileMissing, MalformedRequest
 from judging.models import Attachment, RunnerAttachment, StoredFile
 from judging.queue.lock import LockedThread
@@ -46,7 +47,7 @@ def attach_stored(job: UUID, uploads: Sequence[tuple[str, StoredFile]], *, token
         assert row.token is not None
         new = [Attachment(delivery_id=row.token, name=_role(name), file=file, created_at=locked.at) for name, file in uploads]
         try:
-            Attachment.objects.bulk_create(new)
+            insert(new)
         except IntegrityError as error:
             raise AttemptFileDuplicate(other_cause(error)) from error
         locked.write()

@@ -18,12 +18,13 @@ from uuid import UUID, uuid4
 from django.db import connection
 
 from config.shared.database import prepared_cursor
+from config.shared.inserts import insertion
 from judging.errors import JobStateWrong, LeaseForeign, LeaseStale, NotFound
 from judging.ledger.append import Change, Fallback, Outcome, Route, Statement, ThreadRow, append, append_all
 from judging.ledger.covered import SUBMISSION, TICKET
 from judging.ledger.reasons import with_salted_reason
 from judging.ledger.records import row_document
-from judging.models import LeaseToken
+from judging.models import LeaseToken, Thread
 from judging.notify import Event, Judged, Work, announce
 from judging.rules.job import Illegal, JobRow, Move, Scalar, column_of
 from judging.rules.limits import displaced_on_return, head_of
@@ -197,6 +198,15 @@ def lock_thread(thread: UUID) -> LockedThread:
     if locked is None:
         raise NotFound
     return locked
+
+
+def create_thread(thread: Thread) -> LockedThread:
+    """Store a new thread. It is as good as locked, because no other transaction sees it yet."""
+    sql, values = insertion([thread])
+    with prepared_cursor() as cursor:
+        cursor.execute(f"{sql} RETURNING judge_now(), {', '.join(_THREAD)}", values)
+        at, *columns = cursor.fetchone()
+    return LockedThread(ThreadRow(*columns), at, jobs={})
 
 
 def lock_job(job: UUID) -> LockedThread:

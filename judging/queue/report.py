@@ -11,6 +11,7 @@ from django.conf import settings
 from django.db import connection
 
 from config.shared.database import prepared_cursor
+from config.shared.inserts import insertion
 from judging import files as stored_files
 from judging.errors import LeaseMalformed, LeaseStale, Refusal, VerdictMissing, VerdictTooLong
 from judging.ledger.records import documents_digest
@@ -36,11 +37,6 @@ from runners.models import Runner
 LARGEST_MARGIN_MIB = 128
 
 _LEAST_ROOM = "SELECT judge_least_room(%s, judge_needs(%s))"
-_RESULT_FIELDS = Result._meta.concrete_fields
-_INSERT_RESULT = f"""
-INSERT INTO judging_result ({", ".join(str(field.column) for field in _RESULT_FIELDS)})
-VALUES ({", ".join(["%s"] * len(_RESULT_FIELDS))})
-"""
 # It also returns the runner's compilers, and the language in the job's needs (needs.sql).
 # An image brings its own compiler.
 _COUNT_JOB = """
@@ -271,7 +267,7 @@ def _end_job(
     if report.unjudgeable:
         data["unjudgeable"] = True
     after = locked.move(row.id, RecordType.REPORTED, actor=f"runner:{row.runner}", **data)
-    locked.also_run(_INSERT_RESULT, [getattr(result, field.attname) for field in _RESULT_FIELDS])
+    locked.also_run(*insertion([result]))
     return Reported(result.id, after.state, duplicate=False)
 
 

@@ -4,11 +4,12 @@ Rejudges open their jobs through `open_job` too.
 """
 
 import hashlib
+import json
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.db import IntegrityError
@@ -17,22 +18,15 @@ from django.db.models import QuerySet
 from config.shared.atomic import after_commit
 from config.shared.database import prepared_cursor
 from config.shared.hooks import StartupHook
+from config.shared.inserts import insert
 from config.shared.prepared import Parameter, prepared
 from judging.errors import KeyReused, SubmissionBusy
 from judging.ledger.covered import SUBMISSION, TICKET
 from judging.ledger.records import canonical
 from judging.ledger.salts import new_salt
-from judging.models import (
-    Hold,
-    Lane,
-    ProblemVersion,
-    Submission,
-    SubmissionFile,
-    Thread,
-    Ticket,
-    present_versions,
-)
-from judging.queue.lock import LockedThread, lock_thread
+from judging.models import Hold, Lane, Submission, SubmissionFile, Thread, Ticket
+from judging.models.present import present_version_id
+from judging.queue.lock import LockedThread, create_thread, lock_thread
 from judging.queue.sending_limits import one_at_a_time, require_allowance
 from judging.rules.limits import holding_up, priority_of, superseded_by_new
 from judging.rules.states import OPEN, Priority, RecordType
@@ -47,6 +41,27 @@ HOLD_REVIEWS = StartupHook[Callable[[UUID], None]]()
 Each may end the hold, and must not raise.
 """
 
+_OPENING = """
+SELECT l.priority, l.hold, p.max_deliveries, p.timeout_seconds,
+    coalesce(%(place)s::bigint, judge_place(%(behind)s::bigint, %(author)s, %(rivals)s)), ({sent}), ({ticket})
+FROM judging_lane l, judging_problemversion v JOIN judging_problem p ON p.id = v.problem_id
+WHERE l.id = %(lane)s AND v.id = %(version)s
+"""
+_OPENING_FIRST = _OPENING.format(sent=SUBMISSION.one("%(submission)s"), ticket=TICKET.one("%(submission)s"))
+_OPENING_AGAIN = _OPENING.format(sent="NULL", ticket="NULL")
+
+
+class _Opening(NamedTuple):
+    """What a new job needs from the database, in the columns of `_OPENING`."""
+
+    lane_priority: int
+    lane_hold: str
+    cap: int
+    timeout: int
+    place: int
+    sent: str | None
+    ticket: str | None
+
 
 def open_job(
     locked: LockedThread,
@@ -59,23 +74,22 @@ def open_job(
     reason: str | None = None,
     priority: Priority | None = None,
     place: int | None = None,
+    rivals: int = 0,
+    lets_pass: int = 0,
 ) -> None:
     """Open a job in a locked thread. It replaces the waiting attempts at the same submission.
 
     `reason` and `priority` are an operator's, if any. `place` is the job's number in the queue, and
-    the next free one by default.
+    the next free one by default. `NewSubmission` explains `rivals` and `lets_pass`.
     """
     if attempt > submission.attempts:
         Submission.objects.filter(id=submission.id).update(attempts=attempt)
-    [lane] = _lane(submission.lane_id)
-    version = submission.version_id if attempt == 1 else _version_of_now(lane)
-    [(cap, timeout)] = _cap_and_timeout(version)
+    version = submission.version_id if attempt == 1 else _version_of_now(submission.lane_id)
     replaced = superseded_by_new(locked.jobs.values(), submission=submission.id)
     for row in replaced:
         locked.move(row.id, RecordType.SUPERSEDED, actor=actor, by=str(job))
-    chosen = priority_of(urgent=urgent, attempt=attempt, first=Priority(lane.priority), chosen=priority)
-    if place is None:
-        place = _next_place(locked, submission, rivals=0)
+    opening = _read_opening(locked, submission, version, attempt=attempt, place=place, rivals=rivals)
+    chosen = priority_of(urgent=urgent, attempt=attempt, first=Priority(opening.lane_priority), chosen=priority)
     data: dict[str, Any] = {
         "thread": str(locked.thread.id),
         "submission": str(submission.id),
@@ -84,49 +98,61 @@ def open_job(
         "attempt": attempt,
         "priority": int(chosen),
         "urgent": urgent,
-        "cap": cap,
-        "timeout": timeout,
-        "place": place,
+        "cap": opening.cap,
+        "timeout": opening.timeout,
+        "place": opening.place + lets_pass,
         "reason": reason,
     }
     if attempt == 1:
         # The first record also covers the submission's own rows, so that an audit can check them.
-        data |= {"sent": SUBMISSION.read(submission.id), "ticket": TICKET.read(submission.id)}
+        data["sent"] = json.loads(opening.sent or "null")
+        data["ticket"] = json.loads(opening.ticket or "null")
     new = locked.move(job, RecordType.SUBMITTED, actor=actor, **data)
     # Jobs that the new one has to wait for inherit its priority.
     for row in holding_up(new, locked.jobs.values()):
         locked.move(row.id, RecordType.PRIORITISED, actor="system", priority=new.priority, reason=WAITED_FOR)
-    if lane.hold == Hold.TRIAL and attempt == 1 and submission.author:
+    if opening.lane_hold == Hold.TRIAL and attempt == 1 and submission.author:
         for review in HOLD_REVIEWS:
-            after_commit(partial(review, lane.id))
+            after_commit(partial(review, submission.lane_id))
 
 
-@prepared
-def _lane(lane: Parameter) -> QuerySet[Lane]:
-    return Lane.objects.filter(id=lane).only("priority", "hold", "version_id", "problem_id").order_by()
-
-
-@prepared
-def _cap_and_timeout(version: Parameter) -> QuerySet[ProblemVersion, tuple[int, int]]:
-    found = ProblemVersion.objects.filter(id=version).order_by()
-    return found.values_list("problem__max_deliveries", "problem__timeout_seconds")
-
-
-def _next_place(locked: LockedThread, submission: Submission, *, rivals: int) -> int:
-    """Return the number in the queue for a new job of a locked thread."""
-    behind = max((row.place for row in locked.jobs.values() if row.state in OPEN), default=None)
+def _read_opening(
+    locked: LockedThread,
+    submission: Submission,
+    version: UUID,
+    *,
+    attempt: int,
+    place: int | None,
+    rivals: int,
+) -> _Opening:
+    """Read the facts for a new job of a locked thread. Without a `place`, take the next one."""
+    open_places = [row.place for row in locked.jobs.values() if row.state in OPEN]
+    values: dict[str, Any] = {
+        "submission": submission.id,
+        "lane": submission.lane_id,
+        "author": submission.author,
+        "version": version,
+        "place": place,
+        "behind": max(open_places, default=None),
+        "rivals": rivals,
+    }
     with prepared_cursor() as cursor:
-        cursor.execute("SELECT judge_place(%s, %s, %s)", [behind, submission.author, rivals])
-        place: int = cursor.fetchone()[0]
-    return place
+        cursor.execute(_OPENING_FIRST if attempt == 1 else _OPENING_AGAIN, values)
+        return _Opening(*cursor.fetchone())
 
 
-def _version_of_now(lane: Lane) -> UUID:
+def _version_of_now(lane: UUID) -> UUID:
     """Return the problem's version for a rejudge: the pinned one, or else the newest.
 
     Most rejudges are asked for because the tests were fixed.
     """
-    return lane.version_id or present_versions([lane])[lane.id].id
+    [(version,)] = _present_version(lane)
+    return version
+
+
+@prepared
+def _present_version(lane: Parameter) -> QuerySet[Lane, tuple[UUID]]:
+    return Lane.objects.filter(id=lane).values_list(present_version_id())
 
 
 @dataclass(frozen=True, slots=True)
@@ -246,7 +272,7 @@ def submit_within(new: NewSubmission, *, actor: str) -> Receipt:
     known = _known(new)
     if known is not None:
         return known
-    locked = lock_thread(_thread(new))
+    locked = _locked_thread(new)
     if new.thread_key is not None and (known := _known(new)) is not None:
         # The request that held a shared thread's lock may have used this very key. A thread of
         # one's own is never locked by others, so there the unique index on keys catches a
@@ -302,17 +328,16 @@ def _known(new: NewSubmission) -> Receipt | None:
     return Receipt(ticket.submission_id, ticket.job, existing=True)
 
 
-def _thread(new: NewSubmission) -> UUID:
-    """Return the id of the submission's thread, and create the thread if it is new."""
+def _locked_thread(new: NewSubmission) -> LockedThread:
+    """Lock the submission's thread, and create the thread if it is new."""
     key = new.thread_key or f"submission:{new.id}"
     fresh = Thread(organization=new.organization, key=key, lane_id=new.lane)
-    if new.thread_key is not None:
-        Thread.objects.bulk_create([fresh], ignore_conflicts=True)
-        found, lane = Thread.objects.values_list("id", "lane").get(organization=new.organization, key=key)
-        assert lane == new.lane, "a thread's work is of one lane"
-        return found
-    fresh.save(force_insert=True)
-    return fresh.id
+    if new.thread_key is None:
+        return create_thread(fresh)
+    Thread.objects.bulk_create([fresh], ignore_conflicts=True)
+    found, lane = Thread.objects.values_list("id", "lane").get(organization=new.organization, key=key)
+    assert lane == new.lane, "a thread's work is of one lane"
+    return lock_thread(found)
 
 
 def _open(locked: LockedThread, new: NewSubmission, *, actor: str) -> Receipt:
@@ -320,19 +345,28 @@ def _open(locked: LockedThread, new: NewSubmission, *, actor: str) -> Receipt:
         raise SubmissionBusy
     require_allowance(new.author, new.lane, at_most=new.at_most, per_minute=new.per_minute)
     job = new_id()
-    submission = _store(locked, new)
-    if new.key is not None:
-        _keep_receipt(locked, new, new.key, job=job)
-    last = Priority.JURY if new.late else None
-    place = _next_place(locked, submission, rivals=new.rivals) + new.lets_pass
-    open_job(locked, submission, job=job, attempt=1, urgent=new.urgent, actor=actor, priority=last, place=place)
+    submission = _store(locked, new, job=job)
+    open_job(
+        locked,
+        submission,
+        job=job,
+        attempt=1,
+        urgent=new.urgent,
+        actor=actor,
+        priority=Priority.JURY if new.late else None,
+        rivals=new.rivals,
+        lets_pass=new.lets_pass,
+    )
     locked.write()
     return Receipt(submission.id, job)
 
 
-def _store(locked: LockedThread, new: NewSubmission) -> Submission:
-    """Store the submission and the list of its files."""
-    submission = Submission.objects.create(
+def _store(locked: LockedThread, new: NewSubmission, *, job: UUID) -> Submission:
+    """Store the submission, the list of its files, and the receipt for repeats with its key.
+
+    Raises IntegrityError if a concurrent retry was first.
+    """
+    submission = Submission(
         id=new.id,
         thread_id=locked.thread.id,
         lane_id=new.lane,
@@ -347,19 +381,17 @@ def _store(locked: LockedThread, new: NewSubmission) -> Submission:
         excluded_at=locked.at if new.late else None,
         excluded_reason=TOO_LATE if new.late else "",
     )
-    SubmissionFile.objects.bulk_create(
-        SubmissionFile(submission=submission, position=place, name=file.name, file_name=file.file_name, file_id=file.file)
+    files = [
+        SubmissionFile(submission_id=new.id, position=place, name=file.name, file_name=file.file_name, file_id=file.file)
         for place, file in enumerate(new.files)
-    )
+    ]
+    tickets = [] if new.key is None else [_new_ticket(locked, new, new.key, job=job)]
+    insert([submission], files, tickets)
     return submission
 
 
-def _keep_receipt(locked: LockedThread, new: NewSubmission, key: str, *, job: UUID) -> None:
-    """Store the receipt for repeats with this key.
-
-    Raises IntegrityError if a concurrent retry was first.
-    """
-    Ticket.objects.create(
+def _new_ticket(locked: LockedThread, new: NewSubmission, key: str, *, job: UUID) -> Ticket:
+    return Ticket(
         organization=new.organization,
         scope=new.scope,
         key=key,

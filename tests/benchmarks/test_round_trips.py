@@ -1,10 +1,11 @@
-"""The number of queries in the frequent calls of runners: each is a round trip that holds a thread."""
+"""The number of queries in the frequent calls of runners and teams: each is a round trip that holds a thread."""
 
 import pytest
 from django.db import connection
 from django.db.models.sql.compiler import SQLCompiler
 from django.test.utils import CaptureQueriesContext
 
+from contests.access import Role
 from judging import queue
 from judging.queue import Report
 from tests.factories import STANDARD_IO, box, claimed, submission, work
@@ -99,3 +100,22 @@ def test_a_runners_claim_builds_no_query_anew(client, monkeypatch, problem_type)
     monkeypatch.setattr(SQLCompiler, "execute_sql", lambda *_, **__: pytest.fail("A queryset was run."))
 
     assert claim().status_code == 200
+
+
+@pytest.mark.gate
+def test_the_form_takes_a_submission_with_17_statements_and_builds_no_query_anew(asked, cup, monkeypatch):
+    cup.at("running")
+    team = cup.browser(Role.TEAM)
+
+    def send(number):
+        form = {"key": "one", "problem": "A", "language": "python3", "code": f"print({number})"}
+        return team.post("/contests/cup/submit", form, headers={"X-Requested-With": "fetch"})
+
+    # The first one also notes the visit, and reads the problems.
+    assert send(1).status_code == 201
+    with monkeypatch.context() as patch, asked() as context:
+        patch.setattr(SQLCompiler, "execute_sql", lambda *_, **__: pytest.fail("A queryset was run."))
+        answer = send(2)
+
+    assert answer.status_code == 201
+    assert len([name for name in functions(context) if name not in ("BEGIN", "COMMIT", "pg_notify")]) == 17

@@ -164,7 +164,7 @@ def test_a_whole_verdict_has_five_calls_with_few_statements(site):
         ("jobs/claim", 5),
         ("jobs/ID/progress", 5),
         ("files/ID", 2),
-        ("files/batch", 11),
+        ("files/batch", 9),
         ("jobs/ID/report", 6),
     ]
 

@@ -10,6 +10,7 @@ from django.contrib.auth.hashers import check_password, make_password
 from django.contrib.auth.models import AnonymousUser, User
 from django.core.exceptions import ValidationError
 from django.db import transaction
+from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils.functional import SimpleLazyObject
@@ -23,6 +24,7 @@ from config.shared.accounts import demo_passwords, own_https
 from config.shared.accounts.guessing import Guesser, remember_browser
 from config.shared.accounts.passwords import is_generated
 from config.shared.contests import contests
+from config.shared.prepared import Parameter, prepared
 from config.shared.registry import HASH_RENEWED
 
 TOTP_DIGITS = 6
@@ -55,10 +57,19 @@ class NameAndPassword(ModelBackend):
         request.opened = account  # type: ignore[attr-defined] # for LoginPolicy
         return account
 
+    def get_user(self, user_id: int) -> User | None:
+        """Return a session's account as Django does, but with a prepared query."""
+        return next(filter(self.user_can_authenticate, _accounts(user_id)), None)
+
     def get_group_permissions(self, user_obj: Any, obj: Any = None) -> set[str]:
         """Return the permissions of the account's roles, and those that single contests give it."""
         of_roles = super().get_group_permissions(user_obj, obj)
         return of_roles | contests().permissions_of(user_obj) if user_obj.is_active and obj is None else of_roles
+
+
+@prepared
+def _accounts(account: Parameter) -> QuerySet[User]:
+    return User.objects.filter(id=account)
 
 
 class LoginPolicy:

@@ -140,7 +140,7 @@ def test_at_home_the_login_leads_to_the_list_of_contests_and_that_is_no_visit(ex
 @pytest.mark.parametrize(
     ("door", "reading"),
     [
-        (PAGE, "contests.site.viewer.known_contest"),
+        (PAGE, "contests.site.viewer._teams"),
         (API, "contests.visibility.look_into"),
         ("/api/ccs/contests/cup/problems", "contests.contest_api.base.current_view"),
     ],

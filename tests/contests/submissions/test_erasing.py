@@ -14,13 +14,14 @@ from contests.submissions.submit import submit
 from judging import queue
 from judging.errors import LeaseStale, NotFound
 from judging.ledger.audit import audit
-from judging.models import AuditResult, Submission
+from judging.models import AuditResult, Lane, Submission
 from judging.queue import Report, SourceFile, delete
+from judging.senders import after_senders
 from judging.transactions import joint_transaction
 from runners.keys import new_id
 from tests import factories
 from tests.support.contests import program, send
-from tests.support.locks import in_own_session, until_waiting
+from tests.support.locks import in_own_session, no_deadlock, until_waiting
 from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -84,6 +85,20 @@ def test_a_new_submission_cannot_overtake_a_waiting_erasure(contest, student, er
     assert erasing.result() == 0
     assert isinstance(sending.exception(), NotEnrolled) == erases_team
     assert live() == (0 if erases_team else 1)
+
+
+def test_a_sender_that_waits_for_its_contest_does_not_hold_its_lane_yet(contest, student):
+    """Otherwise a change that has locked the contest, and then waits for the senders, would deadlock."""
+    person, stored = place_of(student, contest), factories.stored_file()
+    files = (SourceFile("source", "main.py", stored.id, stored.sha256),)
+
+    with ThreadPoolExecutor() as pool, no_deadlock(), joint_transaction():
+        Activity.objects.select_for_update().get(id=person.activity_id)
+        sending = pool.submit(in_own_session, submit, person, contest.assignment, files=files, props="", key=None)
+        until_waiting(1)
+        after_senders(Lane.objects.all())
+
+    assert not sending.result().existing
 
 
 @pytest.mark.exhaustive

@@ -83,7 +83,7 @@ class TestKeeping:
         assert (blobs(storage), StoredFile.objects.count()) == ([], 0)
 
     def test_a_row_that_cannot_be_written_leaves_no_blob(self, storage, monkeypatch):
-        monkeypatch.setattr(StoredFile.objects, "bulk_create", lambda *_, **__: 1 / 0)
+        monkeypatch.setattr("judging.files.uploads.insert", lambda *_, **__: 1 / 0)
 
         with pytest.raises(ZeroDivisionError):
             keep()
@@ -92,7 +92,7 @@ class TestKeeping:
 
     def test_a_row_that_cannot_be_written_leaves_the_blob_of_others(self, storage, monkeypatch):
         row = keep()
-        monkeypatch.setattr(StoredFile.objects, "bulk_create", lambda *_, **__: 1 / 0)
+        monkeypatch.setattr("judging.files.uploads.insert", lambda *_, **__: 1 / 0)
 
         with pytest.raises(ZeroDivisionError):
             keep()

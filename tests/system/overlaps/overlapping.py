@@ -15,7 +15,7 @@ from tests.support.soundness import BREACHES
 from tests.system.overlaps.calls import CALLS, OTHERS, UNCHANGED
 
 CLAIMS = {"claim", "claim as a fallback"}
-WRITE = re.compile(r"\s*(INSERT|UPDATE|DELETE)\b|.*\bjudge_(write|claim|report|forget_members)\(", re.DOTALL)
+WRITE = re.compile(r"\s*(WITH \w+ AS \()?(INSERT|UPDATE|DELETE)\b|.*\bjudge_(write|claim|report|forget_members)\(", re.DOTALL)
 LOCK = re.compile(r".*(pg_advisory|FOR (NO KEY )?UPDATE|judge_lock\()", re.DOTALL)
 NO_JOB = (204, "")
 WAITING = """
