@@ -64,16 +64,17 @@ class Admission:
         return Rank.of(scope) is Rank.POLL and self.is_busy
 
     @asynccontextmanager
-    async def turn(self, rank: Rank, *, line: asyncio.Task[None]) -> AsyncIterator[None]:
+    async def turn(self, rank: Rank, *, line: asyncio.Task[None] | None = None) -> AsyncIterator[None]:
         """Wait for a thread. `line` ends when the caller hangs up. Raises ServerBusy, CallerGone."""
         admitted: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self._waiting[rank][admitted] = time.monotonic()
         try:
             self._admit()
             if not admitted.done():
-                await asyncio.wait({admitted, line}, timeout=LONGEST_WAIT_SECONDS[rank], return_when=asyncio.FIRST_COMPLETED)
+                ends = {admitted, line} if line else {admitted}
+                await asyncio.wait(ends, timeout=LONGEST_WAIT_SECONDS[rank], return_when=asyncio.FIRST_COMPLETED)
             if not admitted.done():
-                raise CallerGone if line.done() else ServerBusy
+                raise CallerGone if line and line.done() else ServerBusy
             yield
         finally:
             self._waiting[rank].pop(admitted, None)

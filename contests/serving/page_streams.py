@@ -18,6 +18,7 @@ from django.db.models import F, QuerySet
 from django.http import QueryDict
 
 from config.db_backend.call import limited
+from config.server.admission import Admission, Rank
 from config.server.mass_writing import Updates, write_to_all
 from config.server.server_sent import Connection, Event
 from config.server.threads import Pools, in_thread
@@ -73,7 +74,8 @@ CROWDED_PACE = Pace(poll=0.72, lookup_pause=0.25)
 class PageStreams:
     """The streams of one server process. Their polls use one thread at a time."""
 
-    def __init__(self, app: Wsgi, pools: Pools, hub: notify.Hub, updates: Updates) -> None:
+    def __init__(self, app: Wsgi, pools: Pools, hub: notify.Hub, updates: Updates, admission: Admission) -> None:
+        self._admission = admission
         self._pools = pools
         self._hub = hub
         self._updates = updates
@@ -249,7 +251,9 @@ class PageStreams:
             return await in_thread(self._pools.shared, partial(_reading, act))
 
     async def _call_apart(self, act: Callable[[], T]) -> T:
-        return await in_thread(self._pools.pages, partial(_reading, act))
+        """Run `act` in the place of the update that a page would fetch. Raises ServerBusy."""
+        async with self._admission.turn(Rank.POLL):
+            return await in_thread(self._pools.pages, partial(_reading, act))
 
 
 def _reading(act: Callable[[], Any]) -> Any:

@@ -17,7 +17,7 @@ class OpenPages:
 
     def __init__(self, process: ServerProcess) -> None:
         self._admission = process.admission
-        self._streams = PageStreams(process.app, process.pools, process.hub, process.updates)
+        self._streams = PageStreams(process.app, process.pools, process.hub, process.updates, process.admission)
         self._shared = SharedPages(
             process.app,
             process.pools.shared,

@@ -78,6 +78,8 @@ class WatchedContest:
     def join(self, wanted: Subscription, reader: Connection) -> None:
         self.readers.setdefault(wanted, {})[reader] = None
         self._arrivals[reader] = wanted, self._polls
+        # The new reader's page is newer than these, if only in the place of a waiting submission.
+        self._own_parts.pop(wanted, None)
         if wanted.reader.team:
             self.hurry(wanted)
 

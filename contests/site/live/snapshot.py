@@ -92,6 +92,9 @@ class Snapshot:
         """Return True if nothing was written since, and the clock has changed nothing for any audience."""
         if moment.commits != self.commits or abs(moment.now - self._now) > LONGEST_QUIET:
             return False
+        # The clock of another contest can end a secret.
+        if any(self._secret_lanes.values()):
+            return False
         stopped = self._stopped_at(moment.now)
         return all(
             self._audience_at(key, moment.now, stopped).fingerprint == audience.fingerprint for key, audience in self._audiences.items()
@@ -120,6 +123,10 @@ class Snapshot:
         """Return one team of an audience."""
         team.activity = self.contest
         return replace(audience.viewer, team=team).having(interruptions=self._interruptions)
+
+    def forget_boards(self) -> None:
+        """Call it after reading fingerprints, because no scoreboard may be older than they are."""
+        self._boards.clear()
 
     def board(self, access: Access, group: str | None = None) -> Board:
         key = access, group

@@ -189,13 +189,16 @@ class ContestWatch:
             elif urgent and wanted in urgent:
                 # A verdict goes before the first events of new streams.
                 due_at[wanted] = -3.0
-                # If it does not get its turn now, the next regular poll finds it so.
-                self._checked[wanted] = checked._replace(due_at=-3.0, commits=None)
             elif checked.version != self._version(wanted, snapshot):
                 due_at[wanted] = -1.0
             elif checked.due_at <= now:
                 due_at[wanted] = checked.due_at
-        return shared + sorted(due_at, key=due_at.__getitem__)[:most_teams]
+        in_order = sorted(due_at, key=due_at.__getitem__)
+        for wanted in in_order[most_teams:]:
+            # The next regular poll must find it as urgent as it is now.
+            if checked := self._checked.get(wanted):
+                self._checked[wanted] = checked._replace(due_at=due_at[wanted], commits=None)
+        return shared + in_order[:most_teams]
 
     def _version(self, wanted: Subscription, snapshot: Snapshot) -> Hashable:
         news = tuple((versions[""], versions.get(wanted.reader.team)) for versions in self._news)
@@ -228,7 +231,7 @@ class ContestWatch:
         if own.news is None:
             earlier = self._checked[wanted]
             state = replace(state, parts=earlier.state.parts | state.parts)
-            self._checked[wanted] = _Checked(due_at, earlier.version, state, commits=None)
+            self._checked[wanted] = _Checked(min(due_at, earlier.due_at), earlier.version, state, commits=None)
         else:
             self._checked[wanted] = _Checked(due_at, self._version(wanted, snapshot), state, snapshot.commits)
         return state
@@ -258,6 +261,7 @@ class ContestWatch:
         readers = {wanted.reader.team: wanted.reader.account for wanted in subscriptions}
         if not stored.own.keys() >= set(readers.values()):
             stored = read_stored(self._slug, readers.values())
+            snapshot.forget_boards()
         teams = {str(team.id): team for team in _teams(snapshot.contest.id, [UUID(team) for team in readers])}
         news = None
         if with_news:

@@ -190,7 +190,7 @@ def test_while_first_events_are_late_new_streams_are_refused_and_afterwards_take
 
     async def play():
         pools = SimpleNamespace(shared=None, pages=None)
-        streams = page_streams.PageStreams(None, pools, SimpleNamespace(stopping=False), Updates())
+        streams = page_streams.PageStreams(None, pools, SimpleNamespace(stopping=False), Updates(), None)
         answers = asyncio.Queue()
 
         def ask(query=b""):

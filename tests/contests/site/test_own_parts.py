@@ -6,8 +6,9 @@ from django.test.utils import CaptureQueriesContext
 
 from contests.access import Feedback
 from contests.clarifications import questions as clarifications
-from contests.models import ContestOptions, Round
+from contests.models import ContestOptions, Participant, Round
 from contests.models.comments import LineComment
+from contests.site.live import watch
 from contests.submissions import rulings
 from tests.support.open_pages import Pages
 
@@ -122,6 +123,26 @@ def test_news_that_a_verdicts_poll_leaves_out_come_with_the_next_regular_one(cup
     pages.poll(urgent=(), has_new_readers=False)
 
     assert "64 bits" in own.text
+
+
+def test_a_verdict_in_the_middle_of_a_poll_is_in_all_lists(cup, pages, monkeypatch):
+    monkeypatch.setattr(watch, "CHECK_SECONDS", (0, 0))
+    Participant.objects.filter(id=cup.otters.id).update(groups=["north"])
+    own = pages.add("", cup.ravens)
+    # For this page, the poll reads the scoreboard before the teams.
+    pages.add("/scoreboard?group=north")
+    pages.poll()
+    read_stored = watch.read_stored
+
+    def judge_first(slug, accounts):
+        if accounts:
+            cup.judged(cup.ravens, "Accepted")
+        return read_stored(slug, accounts)
+
+    monkeypatch.setattr(watch, "read_stored", judge_first)
+    pages.poll(urgent=())
+
+    assert "Solved" in own.own_parts["problems"]
 
 
 def test_a_verdict_costs_its_page_few_statements(cup, pages, own):
