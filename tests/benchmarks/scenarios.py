@@ -52,7 +52,7 @@ SCENARIOS = {
     "events": Scenario("a claim and a submission among two hundred events, against the same in one event", events),
     "fallback": Scenario("an empty claim of a fallback's runner, against the same without a fallback", fallback),
     "verdicts": Scenario("a team's submission, all calls of our runner for it, and the team's open page", whole_verdicts),
-    "idle": Scenario("the server's share of a core with runners that have no work, against without them", idle),
+    "idle": Scenario("the processor time of idle sites; and a server with runners that have no work, against without them", idle),
     "pairs": Scenario("claims and reports over HTTP, against half the rate of a view that only authenticates", pairs),
     "waits": Scenario("waiting claims and work that trickles in, against a raw ASGI handler waiting the same way", waits),
     "webhooks": Scenario("a verdict's way to its webhook, against an open scoreboard; and a claim meanwhile", webhooks),

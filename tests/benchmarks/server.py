@@ -80,7 +80,7 @@ def serving(address: str, application: str = SITE, *, processes: int = 1, **envi
         put_source(FileSystemStorage(Path(data, "files")))
     server = Server(port, subprocess.Popen(command, cwd=settings.BASE_DIR, env={**os.environ, **ours}))
     try:
-        _come_up(server)
+        come_up(server)
         yield server
     finally:
         end(server)
@@ -98,7 +98,7 @@ def end(server: Server) -> float:
     return time.perf_counter() - began
 
 
-def _come_up(server: Server) -> None:
+def come_up(server: Server) -> None:
     deadline = time.monotonic() + _UP_SECONDS
     while time.monotonic() < deadline:
         if server.process.poll() is not None:
