@@ -4,7 +4,10 @@ import asyncio
 import socket
 import ssl
 import sys
+from collections.abc import Callable
+from contextlib import suppress
 from functools import partial
+from types import FrameType
 from typing import Any, ClassVar
 
 from django.conf import settings
@@ -18,7 +21,27 @@ from config.shared.environment import channel_max_bytes
 TELLING_SECONDS = 2
 
 
-class ServerWithHttps(Server):
+class QuietServer(Server):
+    """uvicorn wakes ten times a second to see whether it must stop. This server is woken by the signal."""
+
+    _signalled: Callable[[], object] | None = None
+
+    async def main_loop(self) -> None:
+        must_stop = asyncio.Event()
+        self._signalled = partial(asyncio.get_running_loop().call_soon_threadsafe, must_stop.set)
+        # The first tick of a second renews the header Date, and tells gunicorn that the worker lives.
+        while not await self.on_tick(0):
+            with suppress(TimeoutError):
+                await asyncio.wait_for(must_stop.wait(), 1)
+        self._signalled = None
+
+    def handle_exit(self, sig: int, frame: FrameType | None) -> None:
+        super().handle_exit(sig, frame)
+        if self._signalled:
+            self._signalled()
+
+
+class ServerWithHttps(QuietServer):
     """uvicorn speaks TLS on all of its sockets or on none. This server speaks it on HTTPS_PORT alone."""
 
     async def startup(self, sockets: list[socket.socket] | None = None) -> None:
@@ -66,7 +89,7 @@ class Worker(UvicornWorker):
     async def _serve(self) -> None:
         """Do what the base class does, which offers no way to choose the server."""
         self.config.app = self.wsgi
-        server = ServerWithHttps(self.config) if settings.HTTPS_PORT else Server(self.config)
+        server = ServerWithHttps(self.config) if settings.HTTPS_PORT else QuietServer(self.config)
         self._install_sigquit_handler()
         await server.serve(sockets=self.sockets)
         if not server.started:
