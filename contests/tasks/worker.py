@@ -18,7 +18,7 @@ from contests.tasks import attempts, status
 from contests.tasks.definition import Queue, task_named
 from contests.tasks.library import app, result_of
 from contests.tasks.limits import Child, Killed, Limits
-from contests.tasks.tables import rows
+from contests.tasks.tables import prepared_rows
 
 log = structlog.get_logger()
 
@@ -33,7 +33,8 @@ FAILURES_KEPT_HOURS = 7 * 24
 
 _HEARTBEAT = "UPDATE procrastinate_workers SET last_heartbeat = now() WHERE id = %s RETURNING id"
 _HELD = "SELECT id FROM procrastinate_jobs WHERE worker_id = %s AND status = 'doing'"
-_ANY_WAITING = "SELECT 1 FROM procrastinate_jobs WHERE status = 'todo' LIMIT 1"
+_ANY_OPEN = "SELECT 1 FROM procrastinate_jobs WHERE status IN ('todo', 'doing') LIMIT 1"
+_LISTEN = "LISTEN procrastinate_any_queue_v1"
 
 
 @dataclass(eq=False)
@@ -71,18 +72,25 @@ class Worker:
         """Since the database last failed."""
         self._next_heartbeat = 0.0
         self._next_tidying = 0.0
+        self._is_idle = False
+        """True if the last step found no task on the whole site, and none was announced since."""
+        self._listening: object = None
+        self._stop_heard, self._stop_told = multiprocessing.Pipe(duplex=False)
 
     def stop(self) -> None:
         """Have `run` return soon. A signal handler can call this."""
-        self._stopping = True
+        if not self._stopping:
+            self._stopping = True
+            self._stop_told.send_bytes(b"")
 
     def run(self) -> None:
         while not self._stopping:
             try:
+                self._listen()
                 self.step()
             except Error as error:
                 self._note_outage(error)
-            self._wait(POLL_SECONDS)
+            self._rest()
         try:
             self._interrupt()
             result_of(app().job_manager.unregister_worker(self._id))
@@ -92,12 +100,16 @@ class Worker:
     def step(self) -> None:
         """Do all that is due now."""
         reset_queries()  # with ASSIZE_DEBUG, Django would remember them
+        # First, because a task can be announced during any of these statements.
+        self._is_idle = True
+        has_tasks = bool(self._attempts or prepared_rows(_ANY_OPEN))
+        if has_tasks:
+            self._is_idle = False
         if time.monotonic() >= self._next_heartbeat:
-            self._heartbeat()
+            self._heartbeat(has_tasks=has_tasks)
         self._end_attempts()
         must_tidy = time.monotonic() >= self._next_tidying
-        # Most steps end here, and this look costs much less than trying to take a task.
-        if not (self._attempts or must_tidy or rows(_ANY_WAITING)):
+        if not (has_tasks or must_tidy):
             return
         if status.is_paused():
             self._interrupt()
@@ -106,7 +118,30 @@ class Worker:
         if must_tidy:
             self._tidy()
 
+    def _listen(self) -> None:
+        """Have each new connection hear of new tasks. A pooler in transaction mode cannot pass that on."""
+        connection.ensure_connection()
+        is_pooled = connection.settings_dict["DISABLE_SERVER_SIDE_CURSORS"]
+        if is_pooled or self._listening is connection.connection:
+            return
+        connection.connection.add_notify_handler(self._hear)
+        with connection.cursor() as cursor:
+            cursor.execute(_LISTEN)
+        self._listening = connection.connection
+
+    def _hear(self, _notification: object) -> None:
+        self._is_idle = False
+
+    def _rest(self) -> None:
+        """Sleep until the next step. Without tasks, that is the next announcement or heartbeat."""
+        if self._is_idle and self._listening and self._listening is connection.connection:
+            wakers = [connection.connection.fileno(), self._stop_heard]
+            multiprocessing.connection.wait(wakers, self._next_heartbeat - time.monotonic())
+        else:
+            self._wait(POLL_SECONDS)
+
     def _note_outage(self, error: Error) -> None:
+        self._is_idle = False
         if self._heartbeats or not self._next_heartbeat:
             log.warning("worker_without_database", error=str(error).strip())
         self._heartbeats = 0
@@ -121,19 +156,20 @@ class Worker:
         sentinels = [attempt.child.sentinel for attempt in self._attempts if attempt.child]
         multiprocessing.connection.wait(sentinels, seconds)
 
-    def _heartbeat(self) -> None:
-        if not rows(_HEARTBEAT, self._id):
+    def _heartbeat(self, *, has_tasks: bool) -> None:
+        if not prepared_rows(_HEARTBEAT, self._id):
             self._id = result_of(app().job_manager.register_worker())
-        self._agree_with_database()
+        if has_tasks:
+            self._agree_with_database()
         self._heartbeats += 1
         self._next_heartbeat = time.monotonic() + HEARTBEAT_SECONDS
         # After an outage all heartbeats are old, so the other workers first get time for theirs.
-        if self._heartbeats > 2:
+        if has_tasks and self._heartbeats > 2:
             self._recover()
 
     def _agree_with_database(self) -> None:
         """Kill what another worker has taken over. Give back a task whose taking was committed although its answer was lost."""
-        held = {job for (job,) in rows(_HELD, self._id)}
+        held = {job for (job,) in prepared_rows(_HELD, self._id)}
         for attempt in list(self._attempts):
             if attempt.job.id not in held:
                 attempt.kill()
