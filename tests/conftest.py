@@ -264,6 +264,12 @@ def _no_failed_submissions(monkeypatch, tmp_path_factory):
 
 
 @pytest.fixture(autouse=True)
+def _no_idle_steps(monkeypatch):
+    """An earlier test may have swept with other limits."""
+    monkeypatch.setattr("judging.periodic.idle_steps._empty_queries", {})
+
+
+@pytest.fixture(autouse=True)
 def _no_noted_visits(monkeypatch):
     """An earlier test may have had an account with the same id."""
     monkeypatch.setattr("contests.accounts.login_addresses._noted_until", {})

@@ -35,7 +35,10 @@ class Every(Enum):
     """How often periodic work runs."""
 
     SWEEP = auto()
-    """Every few seconds in a server, and with `reap`. It must be short, because the next sweep waits for it."""
+    """Every few seconds in a server, and with `reap`. It must be short, because the next sweep waits for it.
+
+    It must find its work by queries alone. If they have all found nothing, a server calls it again only when one finds a row.
+    """
     MINUTE = auto()
     """Every minute in a server, and with `reap`."""
     DAY = auto()

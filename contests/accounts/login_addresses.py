@@ -98,8 +98,13 @@ def _is_no_stranger() -> Q:
 
 def delete_old_logins() -> bool:
     """Delete the logins whose time is over, and return True if there were any. Every sweep calls this."""
-    deleted, _ = LoginAddress.objects.filter(at__lte=Clock() - KEPT_FOR).delete()
+    logins = LoginAddress.objects.filter(at__lte=Clock() - KEPT_FOR)
     # A bound computer stays for as long as its contest can need it.
     is_unused = Q(is_bound=False) | Q(team__activity__closes_at__lte=Clock() - KEPT_FOR)
-    computers, _ = Computer.objects.filter(is_unused, at__lte=Clock() - KEPT_FOR).delete()
-    return deleted + computers > 0
+    computers = Computer.objects.filter(is_unused, at__lte=Clock() - KEPT_FOR)
+    # Looking first keeps an idle sweep free of writes.
+    if not logins.exists() and not computers.exists():
+        return False
+    logins.delete()
+    computers.delete()
+    return True

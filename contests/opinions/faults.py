@@ -29,7 +29,7 @@ def advice_on_ties(results: list[UUID]) -> str:
     return "The limits have changed since, so no runner can settle it. A rejudge ends the dispute."
 
 
-def accusations(now: datetime) -> QuerySet[VerdictCheck]:
+def accusations(now: datetime | Clock) -> QuerySet[VerdictCheck]:
     is_unsteady = Q(finding=Finding.UNSTEADY, found_at__gt=now - REMEMBERED, suspects__len=1)
     return VerdictCheck.objects.filter(Q(finding__in=[Finding.TIED, Finding.DECIDED]) | is_unsteady)
 

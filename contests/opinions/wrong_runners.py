@@ -47,13 +47,12 @@ def rejudge_work(runners: list[UUID], within: timedelta, *, name: str, reason: s
 
 def pause_wrong_runners() -> int:
     """Pause those that are proved wrong, if others can do their work. Return how many."""
-    now = database_now()
-    accused = accusations(now).exclude(finding=Finding.TIED).values_list("suspects", flat=True).distinct()
+    accused = accusations(Clock()).exclude(finding=Finding.TIED).values_list("suspects", flat=True).distinct()
     suspects = {runner for runners in accused for runner in runners}
     at_work = Runner.objects.filter(state=RunnerState.APPROVED, paused_at=None)
     paused = 0
     for runner in at_work.filter(id__in=suspects):
-        proof = _proof_against(runner, now)
+        proof = _proof_against(runner, database_now())
         # Nearly every sweep ends here, and so never waits for an operator.
         if not proof or not can_be_spared(runner.id):
             continue

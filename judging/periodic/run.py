@@ -6,7 +6,7 @@ Servers and the commands `reap` and `prune` all use this, and may overlap.
 import threading
 import time
 from collections import Counter, deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import asdict
 from datetime import timedelta
@@ -19,6 +19,7 @@ from config.shared.database import Clock, recent
 from config.shared.registry import PERIODIC, Every, Periodic
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.models import Installation, ReaperStep
+from judging.periodic.idle_steps import IdleSteps
 from judging.periodic.step_runs import FAILURES, StepRun, error_line, store_runs
 from judging.periodic.swept import Swept
 from judging.transactions import let_go, one_read, require_database
@@ -32,6 +33,12 @@ ENDING_LEASES = "ending expired leases"
 FINDING_ALERTS = "finding alerts"
 _left_behind: dict[Periodic, threading.Thread] = {}
 """The threads of the steps that did not end in time."""
+
+Perform = Callable[[Periodic], object]
+
+
+def _work(step: Periodic) -> object:
+    return step.work()
 
 
 def steps_of(every: Every) -> list[Periodic]:
@@ -47,7 +54,7 @@ def _is_of_queue(step: Periodic) -> bool:
     return step.work.__module__.startswith("judging.")
 
 
-def run_periodic(every: Every, *, may_wait: bool = False) -> list[StepRun]:
+def run_periodic(every: Every, *, may_wait: bool = False, perform: Perform = _work) -> list[StepRun]:
     """Run each step of a pace, and store how it ended.
 
     With `may_wait`, the steps run in the caller's thread, however long they take. A failing step
@@ -55,7 +62,7 @@ def run_periodic(every: Every, *, may_wait: bool = False) -> list[StepRun]:
     """
     steps = steps_of(every)
     runs = []
-    for run in map(_run, steps) if may_wait else _run_aside(steps):
+    for run in (_run(step, perform) for step in steps) if may_wait else _run_aside(steps, perform):
         if run.error:
             require_database()
         runs.append(run)
@@ -67,7 +74,7 @@ def run_periodic(every: Every, *, may_wait: bool = False) -> list[StepRun]:
     return runs
 
 
-def _run(step: Periodic) -> StepRun:
+def _run(step: Periodic, perform: Perform) -> StepRun:
     if step in _left_behind and _left_behind[step].is_alive():
         return StepRun(step, error=TimeoutError(HANGS))
     errors: list[Exception] = []
@@ -75,7 +82,7 @@ def _run(step: Periodic) -> StepRun:
     token = FAILURES.set(errors)
     try:
         with one_read():
-            result = step.work()
+            result = perform(step)
     except Exception as error:
         is_outage = isinstance(error, StorageBusy | StorageUnavailable)
         log.error("item_failed", of="periodic work", item=str(step), error=error_line(error), exc_info=not is_outage)
@@ -84,7 +91,7 @@ def _run(step: Periodic) -> StepRun:
     return StepRun(step, result, errors[-1] if errors else None, timedelta(seconds=time.monotonic() - began))
 
 
-def _run_aside(steps: Sequence[Periodic]) -> Iterator[StepRun]:
+def _run_aside(steps: Sequence[Periodic], perform: Perform) -> Iterator[StepRun]:
     """Run the steps in another thread. If one hangs, leave that thread behind and go on in a new one."""
     waiting = deque(steps)
     ended: SimpleQueue[StepRun] = SimpleQueue()
@@ -92,7 +99,7 @@ def _run_aside(steps: Sequence[Periodic]) -> Iterator[StepRun]:
     def work() -> None:
         with suppress(IndexError, StorageBusy, StorageUnavailable), one_read():
             while step := waiting.popleft():
-                run = _run(step)
+                run = _run(step, perform)
                 ended.put(run)
                 if _left_behind.get(step) is thread:
                     store_runs([run])
@@ -113,7 +120,7 @@ def _run_aside(steps: Sequence[Periodic]) -> Iterator[StepRun]:
         waiting.clear()
     if done < len(steps):
         yield StepRun(steps[done], error=TimeoutError(HANGS))
-        yield from _run_aside(steps[done + 1 :])
+        yield from _run_aside(steps[done + 1 :], perform)
 
 
 def wait_for_slow_steps() -> None:
@@ -154,7 +161,15 @@ def sweep() -> Swept:
 
 def sweep_if_due(every: timedelta) -> Swept | None:
     """Run a sweep, unless some process has done so within `every`."""
-    return swept_by(run_periodic(Every.SWEEP)) if take_turn(ENDING_LEASES, every) else None
+    if not take_turn(ENDING_LEASES, every):
+        return None
+    idle_steps = IdleSteps()
+
+    def perform(step: Periodic) -> object:
+        # The statement for all idle steps could wait for a lock on any table, and a lease must not.
+        return step.work() if step.name == ENDING_LEASES else idle_steps.work(step)
+
+    return swept_by(run_periodic(Every.SWEEP, perform=perform))
 
 
 def swept_by(runs: Sequence[StepRun]) -> Swept:

@@ -12,6 +12,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 
 from judging import queue
 from judging.models import Job, Maintenance, Problem
+from judging.periodic import idle_steps
 from judging.queue import ClaimedJob, Report, SourceFile
 from judging.queue.channel.process_outcome import process
 from judging.queue.report import check_lease
@@ -273,6 +274,8 @@ class Scene(OneProblem):
         return queue.sweep
 
     def sweep_if_due_call(self) -> Call:
+        # Each run of the scene must have the same statements.
+        idle_steps._empty_queries.clear()
         self.held()
         self.clock.forward(seconds=601)
         return lambda: queue.sweep_if_due(timedelta(seconds=5))

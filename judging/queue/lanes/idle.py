@@ -17,7 +17,10 @@ WITH RECURSIVE with_work (id) AS (
     SELECT next.* FROM with_work w, LATERAL (
         SELECT t.lane_id FROM judging_thread t WHERE t.claimable AND t.lane_id > w.id ORDER BY t.lane_id LIMIT 1) next),
 active AS (SELECT id FROM judging_lane WHERE active)
-SELECT ARRAY(TABLE active EXCEPT TABLE with_work LIMIT {_BATCH}), ARRAY(TABLE with_work EXCEPT TABLE active LIMIT {_BATCH})
+SELECT idle, overlooked FROM (
+    SELECT ARRAY(TABLE active EXCEPT TABLE with_work LIMIT {_BATCH}) AS idle,
+        ARRAY(TABLE with_work EXCEPT TABLE active LIMIT {_BATCH}) AS overlooked OFFSET 0) wrong
+WHERE idle <> '{{}}' OR overlooked <> '{{}}'
 """
 
 
@@ -28,7 +31,7 @@ def rest_lanes() -> int:
     """
     with one_read(), connection.cursor() as cursor:
         cursor.execute(_WRONGLY_MARKED)
-        idle, overlooked = cursor.fetchone()
+        idle, overlooked = cursor.fetchone() or ([], [])
     for lane in overlooked:
         _wake(lane)
     return sum(map(_rest, idle))
