@@ -25,6 +25,9 @@ CLOSING_SECONDS = 0.5
 READ_ONLY_SECONDS = 5.0
 """The pool lends a read-only connection only while it is this young."""
 
+MOST_PREPARED = 200
+"""With psycopg's 100, the statements of the periodic work would push out those of pages and runners."""
+
 
 class Connection(psycopg.Connection[Any]):
     """As psycopg's, within the limit of the call under way."""
@@ -42,6 +45,7 @@ class Connection(psycopg.Connection[Any]):
         """As psycopg's. Of several servers the one that answered last is asked first: after a failover the other is silent."""
         made = super().connect(conninfo, **in_order(parameters, first=cls._answered_last))
         made._made_at = monotonic()
+        made.prepared_max = MOST_PREPARED
         Connection._answered_last = (made.info.host, made.info.port)
         return made
 

@@ -1,12 +1,15 @@
 """The problems of the contests that run or soon begin, which must have a runner before any job waits."""
 
+from collections.abc import Iterable
 from datetime import timedelta
+from typing import Any
 from uuid import UUID
 
-from django.db.models import Q, QuerySet
+from django.db.models import F, Q, QuerySet
 from django.db.models.functions import Coalesce, Greatest, Least
 
 from config.shared.database import Clock
+from config.shared.prepared import InArray, Parameter, prepared
 from contests.access import ended_now, in_exam_mode, started_now
 from contests.models import Activity, Assignment, Reservation
 from contests.models.options import ContestKind
@@ -25,18 +28,33 @@ LONGEST_OVERTIME = timedelta(days=90)
 
 def expected_work(within: timedelta) -> list[ExpectedWork]:
     """A part with pools of its own needs them only around its own time."""
+    ended = [contest for (contest,) in _ended_lately()]
+    going_on = not_over(Activity.objects.filter(id__in=ended)) if ended else []
+    return _work_in(_near_problems(going_on, within=within))
+
+
+@prepared
+def _ended_lately() -> QuerySet[Activity, tuple[UUID]]:
+    return Activity.objects.filter(ended_now(), closes_at__gt=Clock() - LONGEST_OVERTIME).values_list("id")
+
+
+@prepared
+def _near_problems(going_on: Parameter, *, within: timedelta) -> QuerySet[Assignment, Any]:
     has_own_pools = ~Q(round__pools=[])
-    ended = Activity.objects.filter(ended_now(), closes_at__gt=Clock() - LONGEST_OVERTIME)
-    takes_late_work = Q(round__activity__in=not_over(ended))
+    takes_late_work = Q(InArray(F("round__activity"), going_on))
     is_near = _is_near(CONTEST, within) | takes_late_work
     is_near &= ~has_own_pools | _is_near(PART, within)
-    return work_of(Assignment.objects.filter(is_near))
+    return _rows_of(Assignment.objects.filter(is_near))
 
 
 def work_of(problems: QuerySet[Assignment]) -> list[ExpectedWork]:
+    return _work_in(_rows_of(problems))
+
+
+def _rows_of(problems: QuerySet[Assignment]) -> QuerySet[Assignment, Any]:
     is_running = started_now(CONTEST) & (Q(round__pools=[]) | started_now(PART))
     problems = problems.annotate(is_running=is_running, can_wait=Coalesce(CAN_WAIT, False))
-    rows = problems.order_by(f"{CONTEST}title", "slug").values_list(
+    return problems.order_by(f"{CONTEST}title", "slug").values_list(
         "round__activity",
         f"{CONTEST}title",
         "is_running",
@@ -51,6 +69,9 @@ def work_of(problems: QuerySet[Assignment]) -> list[ExpectedWork]:
         END,
         Coalesce(in_exam_mode(CONTEST), False),
     )
+
+
+def _work_in(rows: Iterable[Any]) -> list[ExpectedWork]:
     return [
         ExpectedWork(contest, title, running, letter, lane, tuple(languages or ()), tuple(pools), *rest)
         for contest, title, running, letter, lane, languages, pools, *rest in rows

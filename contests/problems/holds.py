@@ -14,6 +14,7 @@ from django.db.models import Exists, OuterRef, QuerySet
 from django.urls import reverse_lazy
 
 from config.shared.atomic import after_commit
+from config.shared.prepared import prepared
 from contests.matters import Trouble
 from contests.models import Activity, Assignment
 from contests.problems import trials
@@ -59,6 +60,11 @@ def answer(assignment: Assignment, findings: Iterable[Finding]) -> None:
 def _with_waiting_teams() -> QuerySet[Assignment]:
     held = Assignment.objects.filter(lane__active=True).exclude(lane__hold="")
     return held.filter(Exists(_teams_jobs().filter(lane=OuterRef("lane"))))
+
+
+@prepared
+def _doubtful_with_waiting_teams() -> QuerySet[Assignment]:
+    return _with_waiting_teams().filter(lane__hold=Hold.DOUBT).select_related("lane", "round__activity")
 
 
 def _teams_jobs() -> QuerySet[Job]:
@@ -156,8 +162,7 @@ def troubles(contest: Activity | None, _now: datetime) -> Iterator[Trouble]:
     # A contest's overview has its own lines, also for the doubts that nobody waits for.
     if contest is not None:
         return
-    held = _with_waiting_teams().filter(lane__hold=Hold.DOUBT)
-    doubtful = list(held.select_related("lane", "round__activity"))
+    doubtful = _doubtful_with_waiting_teams()
     for review in reviews_of(doubtful) if doubtful else ():
         if review.doubts:
             yield Trouble(

@@ -4,7 +4,6 @@ from dataclasses import dataclass
 from uuid import UUID
 
 from django.conf import settings
-from django.db import connection
 
 from config.shared.database import prepared_cursor
 from contests.models import Assignment
@@ -78,7 +77,7 @@ def lanes_without_runs(lanes: list[UUID]) -> list[UUID]:
     """Return those of these problems' lanes that runners judge, although none of them takes runs."""
     if not lanes:
         return []
-    with connection.cursor() as cursor:
+    with prepared_cursor() as cursor:
         cursor.execute(_WITHOUT_RUNS, {"lanes": lanes, "type": RUN_TYPE, "seen": str(settings.LIMITS.connected_within)})
         return [lane for (lane,) in cursor.fetchall()]
 

@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 from django.db.models import Count, F, Q, QuerySet
 from django.urls import reverse_lazy
 
+from config.shared.prepared import Parameter, prepared
 from contests.access import ended_now, has_started, is_over
 from contests.matters import Trouble
 from contests.models import Activity, Assignment
@@ -31,17 +32,24 @@ LONGEST_REASON = 200
 
 def troubles(contest: Activity | None, now: datetime) -> list[Trouble]:
     """Return those of one contest, or of all."""
-    problems = Assignment.objects.select_related("round__activity").order_by("round__activity", "slug")
+    offered = _offering_runs(contest.id, in_one=True) if contest else _offering_runs(None, in_one=False)
     runs = Job.objects.filter(lane__problem_type=RUN_TYPE, created_at__gt=now - LATELY)
     if contest:
-        problems = problems.filter(round__activity=contest)
         runs = runs.filter(lane__runs_of__assignment__round__activity=contest)
-    return [*_without_runs(problems), *_of_runs(runs, contest, now)]
+    return [*_without_runs(offered), *_of_runs(runs, contest, now)]
 
 
-def _without_runs(problems: QuerySet[Assignment]) -> Iterator[Trouble]:
+@prepared
+def _offering_runs(contest: Parameter, *, in_one: bool) -> QuerySet[Assignment]:
+    problems = Assignment.objects.select_related("round__activity").order_by("round__activity", "slug")
+    if in_one:
+        problems = problems.filter(round__activity=contest)
     offered = problems.filter(~ended_now("round__activity__"), round__activity__options__runs=True, lane__problem_type__in=RUNNABLE_TYPES)
-    contests = {task.lane_id: task.round.activity for task in offered[:MOST]}
+    return offered[:MOST]
+
+
+def _without_runs(offered: list[Assignment]) -> Iterator[Trouble]:
+    contests = {task.lane_id: task.round.activity for task in offered}
     for contest in dict.fromkeys(contests[lane] for lane in lanes_without_runs(list(contests))):
         rest = "No runner that answers can take runs. Upgrade Assize on one, or switch runs off in the settings."
         address = reverse_lazy("admin:runners_runner_changelist")

@@ -16,6 +16,7 @@ from django.db.models import Exists, Q, QuerySet
 from config.shared.database import CLOCK_SLACK, Clock
 from config.shared.errors import Refusal
 from config.shared.loop import Loop
+from config.shared.prepared import prepared
 from contests.models import Webhook
 from contests.webhooks.news import note_news
 from contests.webhooks.sending import AT_ONCE, send_due
@@ -55,19 +56,27 @@ class Sender:
 
     def _take_free(self) -> None:
         self._threads = {id_: thread for id_, thread in self._threads.items() if thread.is_alive()}
-        # A lease that ends later than any can is from before the clock was set back.
-        is_held = Q(held_until__gt=Clock(), held_until__lte=Clock() + LEASE + CLOCK_SLACK)
-        free = _while_open().exclude(is_held).exclude(id__in=list(self._threads))
         with one_read():
-            found = list(free.values_list("id", flat=True))
+            found = [webhook for (webhook,) in _free_ids() if webhook not in self._threads]
         for webhook in found:
             sender = uuid4()
             with one_transaction():
-                is_taken = free.filter(id=webhook).update(sender=sender, held_until=Clock() + LEASE)
+                is_taken = _free().filter(id=webhook).update(sender=sender, held_until=Clock() + LEASE)
             if is_taken:
                 thread = threading.Thread(target=_serve, args=[webhook, sender, self._stopped], name="webhook", daemon=True)
                 thread.start()
                 self._threads[webhook] = thread
+
+
+def _free() -> QuerySet[Webhook]:
+    # A lease that ends later than any can is from before the clock was set back.
+    is_held = Q(held_until__gt=Clock(), held_until__lte=Clock() + LEASE + CLOCK_SLACK)
+    return _while_open().exclude(is_held)
+
+
+@prepared
+def _free_ids() -> QuerySet[Webhook, tuple[UUID]]:
+    return _free().values_list("id")
 
 
 def _while_open() -> QuerySet[Webhook]:

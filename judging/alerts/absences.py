@@ -3,9 +3,12 @@
 from collections import Counter
 from collections.abc import Sequence
 from datetime import datetime
+from uuid import UUID
 
 from django.conf import settings
+from django.db.models import QuerySet
 
+from config.shared.prepared import Parameter, prepared
 from judging.alerts.checks.runners import SILENT
 from judging.alerts.checks.servers import is_without_server
 from judging.alerts.kinds import Alert
@@ -47,11 +50,15 @@ def note_absences(survey: Survey, alerts: Sequence[Alert]) -> None:
         end_periods([period.id for period in known.values()], survey.now)
 
 
+@prepared
+def _one_quiet(before: Parameter) -> QuerySet[Runner, tuple[UUID]]:
+    unpaused = Runner.objects.filter(state=RunnerState.APPROVED, paused_at=None)
+    return unpaused.filter(last_seen_at__lt=before).order_by().values_list("id")[:1]
+
+
 def _absences(survey: Survey) -> dict[str, str]:
     """Return a headline for each pool with absent runners. Usually that costs one small query."""
-    unpaused = Runner.objects.filter(state=RunnerState.APPROVED, paused_at=None)
-    quiet = unpaused.filter(last_seen_at__lt=survey.now - settings.LIMITS.silent_after)
-    if is_without_server(survey) or not quiet.exists():
+    if is_without_server(survey) or not _one_quiet(survey.now - settings.LIMITS.silent_after):
         return {}
     runners: Counter[str] = Counter()
     away: Counter[str] = Counter()

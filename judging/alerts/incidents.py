@@ -3,9 +3,11 @@
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime, timedelta
 
+from django.db.models import QuerySet
 from django.db.models.functions import Coalesce
 
 from config.shared.database import Clock, database_now
+from config.shared.prepared import Parameter, prepared
 from judging.alerts.checks.servers import this_host
 from judging.alerts.kinds import SWEEP_LATE, Alert
 from judging.alerts.news import improved_from
@@ -13,7 +15,7 @@ from judging.alerts.periods import note_gap, note_periods
 from judging.capacity.survey import Survey
 from judging.files.presence import this_server
 from judging.models import Incident, Installation
-from judging.transactions import one_transaction
+from judging.transactions import one_read, one_transaction
 
 HOST_SILENT = timedelta(minutes=3)
 """If a server has not repeated an alert about its machine for this long, it becomes a note."""
@@ -49,12 +51,20 @@ def record(alerts: Sequence[Alert]) -> None:
 
 def record_storage(alert: Alert | None) -> None:
     """Store or delete the alert that this server's storage is away."""
+    with one_read():
+        if alert is None and not _keys_of(this_server()):
+            return
     with one_transaction():
         known = Incident.objects.filter(host=this_server()).first()
         if alert:
             _store([_incident(alert, known, database_now())])
         elif known:
             known.delete()
+
+
+@prepared
+def _keys_of(host: Parameter) -> QuerySet[Incident, tuple[str]]:
+    return Incident.objects.filter(host=host).values_list("key")
 
 
 def _changed_incidents(

@@ -8,8 +8,11 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.db import connection
+from django.db.models import F, QuerySet
 
+from config.shared.database import prepared_cursor
 from config.shared.hooks import StartupHook
+from config.shared.prepared import InArray, Parameter, prepared
 from judging.capacity.fallbacks import help_with, is_helped
 from judging.capacity.waits import AWAY, Work, explain_coming, silence_limits
 from judging.capacity.why_waiting import Obstacle, without_holds
@@ -140,7 +143,7 @@ def ask(works: Iterable[Work]) -> dict[Work, Cover]:
     if not asked:
         return {}
     values: dict[str, Any] = {"lanes": [work.lane for work in asked], "needs": [work.needs for work in asked]}
-    with connection.cursor() as cursor:
+    with prepared_cursor() as cursor:
         cursor.execute(_OBSTACLES, {**values, **silence_limits()})
         rows = cursor.fetchall()
     covers = {}
@@ -209,12 +212,9 @@ def kinds_for(works: Collection[Work]) -> dict[Work, list[UUID]]:
         return {Work(lane, needs): found for lane, needs, found in cursor.fetchall()}
 
 
-def samples_of(lanes: Collection[UUID]) -> dict[UUID, Sample]:
-    """Return a sample for each lane that has a version.
-
-    Similar lanes share one, to save queries.
-    """
-    found = Lane.objects.filter(id__in=lanes).annotate(present=present_version_id(), has_limit=HAS_TIME_LIMIT)
+@prepared
+def _lanes_with_versions(lanes: Parameter) -> QuerySet[Lane, Any]:
+    found = Lane.objects.filter(InArray(F("id"), lanes)).annotate(present=present_version_id(), has_limit=HAS_TIME_LIMIT)
     columns = (
         "id",
         "present",
@@ -227,14 +227,36 @@ def samples_of(lanes: Collection[UUID]) -> dict[UUID, Sample]:
         "problem__max_deliveries",
         "is_trial",
     )
-    rows = list(found.exclude(present=None).order_by("id").values_list(*columns))
-    facts = VersionFacts.objects.filter(version__in=[row[1] for row in rows])
-    demands = {
-        version: (tuple(features or ()), needs_limit)
-        for version, features, needs_limit in facts.values_list("version", "features", "needs_time_limit")
-    }
-    withdrawn = Runner.objects.filter(ONE_OF_EACH_KIND).exclude(withdrawn=[]).values_list("withdrawn", flat=True)
-    withheld = {name for names in withdrawn for name in names}
+    return found.exclude(present=None).order_by("id").values_list(*columns)
+
+
+@prepared
+def _demands(versions: Parameter) -> QuerySet[VersionFacts, Any]:
+    facts = VersionFacts.objects.filter(InArray(F("version"), versions))
+    return facts.values_list("version", "features", "needs_time_limit")
+
+
+@prepared
+def _of_each_kind(*, column: str) -> QuerySet[Runner, Any]:
+    return Runner.objects.filter(ONE_OF_EACH_KIND).order_by().values_list(column).distinct()
+
+
+def _names_in(column: str) -> set[str]:
+    """Return all that the approved runners list in this column."""
+    return {name for (names,) in _of_each_kind(column=column) for name in names or ()}
+
+
+def samples_of(lanes: Collection[UUID]) -> dict[UUID, Sample]:
+    """Return a sample for each lane that has a version.
+
+    Similar lanes share one, to save queries.
+    """
+    rows = _lanes_with_versions(list(lanes)) if lanes else []
+    if not rows:
+        return {}
+    facts = _demands([row[1] for row in rows])
+    demands = {version: (tuple(features or ()), needs_limit) for version, features, needs_limit in facts}
+    withheld = _names_in("withdrawn")
     alike: dict[tuple[object, ...], Sample] = {}
     first: dict[tuple[object, ...], Work] = {}
     samples = {}
@@ -254,9 +276,7 @@ def samples_of(lanes: Collection[UUID]) -> dict[UUID, Sample]:
 
 def _declared_languages() -> list[str]:
     """Return the ids of the languages that any approved runner has."""
-    approved = Runner.objects.filter(ONE_OF_EACH_KIND).order_by()
-    lists = approved.values_list("languages", flat=True).distinct()
-    names = {name for listed in lists for name in listed or ()}
+    names = _names_in("languages")
     try:
         return [language.id for language in languages() if language.id in names]
     except Unavailable:

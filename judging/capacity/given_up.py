@@ -10,6 +10,7 @@ from django.contrib.postgres.aggregates import ArrayAgg
 from django.db.models import Count, Exists, F, Max, Min, OuterRef, Q, QuerySet
 
 from config.shared.hooks import StartupHook
+from config.shared.prepared import InArray, Parameter, prepared
 from judging.capacity.coverage import WITH_LANGUAGES
 from judging.capacity.queries import GIVEN_UP_WITHIN
 from judging.models import Job, LeaseToken
@@ -51,7 +52,16 @@ def given_up_lately(lanes: Iterable[UUID], now: datetime) -> tuple[GivenUp, ...]
 
     A team of a running contest still waits for a verdict, however old its job is.
     """
-    return given_up(Q(finished_at__gt=now - GIVEN_UP_WITHIN) | Q(lane__in=list(lanes)))
+    since, lanes = now - GIVEN_UP_WITHIN, list(lanes)
+    if not _failed_ids(since, lanes):
+        return ()
+    return given_up(Q(finished_at__gt=since) | Q(lane__in=lanes))
+
+
+@prepared
+def _failed_ids(since: Parameter, lanes: Parameter) -> QuerySet[Job, tuple[UUID]]:
+    is_wanted = Q(finished_at__gt=since) | Q(InArray(F("lane"), lanes))
+    return Job.objects.filter(is_wanted, state=JobState.FAILED).order_by().values_list("id")
 
 
 def given_up(condition: Q) -> tuple[GivenUp, ...]:

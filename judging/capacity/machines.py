@@ -3,13 +3,14 @@
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime, timedelta
-from typing import NamedTuple
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.conf import settings
 from django.db.models import F, Q, QuerySet
 
 from config.shared.database import Clock
+from config.shared.prepared import prepared
 from judging.rules.judge_code import short_digest
 from judging.text import listed
 from runners.abilities import machine_document
@@ -38,13 +39,20 @@ def unpaused_runners() -> QuerySet[Runner]:
 
 def machines_of(runners: QuerySet[Runner]) -> Iterator[Machine]:
     """Yield enough of these runners' machines to show every difference between them."""
+    return machines_in(machine_rows(runners))
+
+
+def machine_rows(runners: QuerySet[Runner]) -> QuerySet[Runner, Any]:
     declared = runners.exclude(versions={}, speed_ms=None)
     # Read only the first, the fastest and the slowest runner of each kind, because a sentence can
     # name no other.
     is_named = Q()
     for order in (["name"], ["speed_ms", "name"], [F("speed_ms").desc(nulls_last=True), "-name"]):
         is_named |= Q(id__in=declared.order_by("kind", *order).distinct("kind").values("id"))
-    rows = Runner.objects.filter(is_named).order_by("name", "id").values_list("name", "tags", "versions", "speed_ms", "machine")
+    return Runner.objects.filter(is_named).order_by("name", "id").values_list("name", "tags", "versions", "speed_ms", "machine")
+
+
+def machines_in(rows: Iterable[Any]) -> Iterator[Machine]:
     for name, tags, versions, speed_ms, machine in rows:
         arch = machine_document(machine).get("arch")
         if arch and isinstance(arch, str) and arch.isprintable():
@@ -143,15 +151,20 @@ class DeclaredJudge(NamedTuple):
     digest: str
 
 
-def declared_judges() -> dict[str, list[DeclaredJudge]]:
-    """Return, by problem type, the digest of the code with which each kind of runner judges it."""
+@prepared
+def _with_own_judges(*, heard_within: timedelta) -> QuerySet[Runner, Any]:
     runners = Runner.objects.filter(
         state=RunnerState.APPROVED,
         paused_at=None,
-        last_seen_at__gt=Clock() - settings.LIMITS.connected_within,
+        last_seen_at__gt=Clock() - heard_within,
     ).exclude(problem_types__contained_by=[*PROBLEM_TYPES, IMAGE_TYPE])
     one_of_each_kind = runners.order_by("kind", "-name").distinct("kind").values("id")
-    rows = Runner.objects.filter(id__in=one_of_each_kind).order_by("name").values_list("name", "tags", "problem_types", "machine")
+    return Runner.objects.filter(id__in=one_of_each_kind).order_by("name").values_list("name", "tags", "problem_types", "machine")
+
+
+def declared_judges() -> dict[str, list[DeclaredJudge]]:
+    """Return, by problem type, the digest of the code with which each kind of runner judges it."""
+    rows = _with_own_judges(heard_within=settings.LIMITS.connected_within)
     found = defaultdict(list)
     for name, tags, problem_types, machine in rows:
         digests = machine_document(machine).get("judges")

@@ -17,6 +17,7 @@ from django.db.models import BooleanField, Case, Count, Exists, F, Func, Integer
 from django.db.models.functions import Coalesce
 
 from config.shared.database import Clock, database_now, recent
+from config.shared.prepared import prepared
 from judging.capacity.why_waiting import Need, Squad
 from judging.models import Job, Lane, LeaseToken
 from judging.models.submissions import PRIVATE_WORK
@@ -265,10 +266,11 @@ def counts() -> Counts:
         return Counts(*cursor.fetchone())
 
 
-def running() -> list[Job]:
+@prepared
+def running() -> QuerySet[Job]:
     """Return the running jobs, in the order in which their leases expire."""
     held = Job.objects.filter(state=JobState.RUNNING).select_related("lane__problem", "submission", "runner")
-    return list(held.annotate(now=Clock()).order_by("lease_until")[:RUNNING_CAP])
+    return held.annotate(now=Clock()).order_by("lease_until")[:RUNNING_CAP]
 
 
 def quiet_leases(now: datetime) -> list[LeaseToken]:

@@ -67,5 +67,10 @@ def present_version_id() -> Coalesce:
 
 def lanes_without_tests() -> set[UUID]:
     """Return the lanes whose present version still waits for its generated tests."""
-    lanes = Lane.objects.filter(problem__in=versions_without_tests().values("problem"))
-    return {lane for lane, version in present_versions(lanes).items() if lacks_tests(version)}
+    versions = present_versions(_lanes_of_problems_without_tests())
+    return {lane for lane, version in versions.items() if lacks_tests(version)}
+
+
+@prepared
+def _lanes_of_problems_without_tests() -> QuerySet[Lane]:
+    return Lane.objects.filter(problem__in=versions_without_tests().values("problem"))

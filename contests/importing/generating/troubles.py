@@ -18,10 +18,13 @@ MOST = 200
 
 def troubles(only: Activity | None, now: datetime) -> Iterator[Trouble]:
     """Yield those of one contest, or of all."""
+    lanes = lanes_without_tests()
+    if not lanes:
+        return
     problems = Assignment.objects.select_related("round__activity").order_by("round__activity", "slug")
     if only:
         problems = problems.filter(round__activity=only)
-    lacking = list(problems.filter(lane__in=lanes_without_tests())[:MOST])
+    lacking = list(problems.filter(lane__in=lanes)[:MOST])
     if not lacking:
         return
     versions = present_versions(lacking)

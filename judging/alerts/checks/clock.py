@@ -4,9 +4,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from django.conf import settings
-from django.db import connection
 
-from config.shared.database import CLOCK_SLACK
+from config.shared.database import CLOCK_SLACK, prepared_cursor
 from judging.alerts.kinds import Alert, FixPage, Kind, measured_again, source
 from judging.capacity.survey import Survey
 from judging.models import Thread
@@ -46,7 +45,7 @@ def correct_future_times() -> str:
     """
     limits = settings.LIMITS
     spans: dict[str, Any] = {"slack": CLOCK_SLACK, "connected": limits.connected_within, "fleet_start": limits.fleet_start}
-    with one_transaction(), connection.cursor() as cursor:
+    with one_transaction(), prepared_cursor() as cursor:
         cursor.execute(_CORRECT, spans)
         [count] = cursor.fetchone()
     return f"{many(count, 'time')} in the future corrected" if count else ""
@@ -63,6 +62,8 @@ def of_the_clock(survey: Survey) -> Iterator[Alert]:
         if job.runner and is_silent(job.runner, now=survey.now, granted=job.granted):
             silent[job.id] = job.runner.name
 
+    if not silent:
+        return
     ahead = Thread.objects.filter(jobs__in=list(silent), last_at__gt=survey.now + CLOCK_SLACK)
     lanes = dict(ahead.values_list("jobs", "lane"))
     if not lanes:

@@ -4,8 +4,9 @@ from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
 from typing import Any
 
-from django.db.models import Exists, OuterRef, Q, Subquery
+from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery
 
+from config.shared.prepared import Parameter, prepared
 from judging.alerts.kinds import FRESH, NO_PROOF, Alert, FixPage, Kind, source
 from judging.capacity.given_up import unsettled
 from judging.capacity.stalls import is_of_team, is_over_time
@@ -103,7 +104,12 @@ def holding_alerts(heaps: Sequence[Heap], now: datetime) -> Iterator[Alert]:
 
 def cancelled_by_the_clock(*, since: datetime) -> list[Any]:
     """Return the teams' jobs that were cancelled for taking too long, and still lack a verdict."""
+    return [job for job in _cancelled_since(since) if is_of_team(job)]
+
+
+@prepared
+def _cancelled_since(since: Parameter) -> QuerySet[Job]:
     jobs = Job.objects.filter(state=JobState.CANCELLED, finished_at__gt=since, reason__startswith=OVER_LIMIT)
     lease = LeaseToken.objects.filter(job=OuterRef("id"), fence=OuterRef("fence"))
     named = unsettled(jobs).annotate(runner_name=Subquery(lease.values("runner__name")[:1]))
-    return [job for job in named.select_related("lane")[:MOST_JOBS] if is_of_team(job)]
+    return named.select_related("lane")[:MOST_JOBS]

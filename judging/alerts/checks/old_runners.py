@@ -1,7 +1,11 @@
 """The runners that are too old to get jobs. `migrate` and the dialog Reopen name them too."""
 
 from collections.abc import Iterator, Sequence
+from typing import Any
 
+from django.db.models import QuerySet
+
+from config.shared.prepared import prepared
 from judging.alerts.kinds import Alert, FixPage, Kind, source
 from judging.capacity.machines import LATELY
 from judging.capacity.queries import has_gone, with_contact
@@ -15,19 +19,23 @@ from runners.releases import OLDEST, is_too_old
 MOST_NAMED = 20
 
 
+@prepared
+def _maybe_old() -> QuerySet[Runner, Any]:
+    ours = Runner.objects.filter(IS_UNWELL | IS_FLEET, state=RunnerState.APPROVED, product=PRODUCT)
+    return ours.values_list("id", "version")
+
+
 def old_runners() -> list[Runner]:
     """Return the approved runners that are too old, whether they are connected or not.
 
     A fleet counts by its last members, because its image needs the upgrade.
     """
-    ours = Runner.objects.filter(IS_UNWELL | IS_FLEET, state=RunnerState.APPROVED, product=PRODUCT)
-    old = []
-    for runner in with_contact(ours).select_related("fleet").order_by(BY_NAME):
-        # A fleet lists its members' versions, the oldest first.
-        oldest_version = runner.version.split(", ")[0]
-        if is_too_old(runner.product, oldest_version) and not has_gone(runner):
-            old.append(runner)
-    return old
+    # A fleet lists its members' versions, the oldest first.
+    ids = [key for key, versions in _maybe_old() if is_too_old(PRODUCT, versions.split(", ")[0])]
+    if not ids:
+        return []
+    old = with_contact(Runner.objects.filter(id__in=ids)).select_related("fleet").order_by(BY_NAME)
+    return [runner for runner in old if not has_gone(runner)]
 
 
 def old_runners_warning() -> str:

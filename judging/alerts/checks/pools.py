@@ -12,6 +12,7 @@ from django.conf import settings
 from django.db import connection
 from django.db.models import Q, QuerySet, Sum
 
+from config.shared.prepared import Parameter, prepared
 from judging.alerts.kinds import Alert, FixPage, Kind, Level, Scope
 from judging.capacity.backlogs import ARRIVALS_WITHIN, BEARABLE, LONG_WAIT, TOO_LONG, Backlog, Estimate, turns_of
 from judging.capacity.fallback_pools import helps_with
@@ -187,9 +188,10 @@ def _lost_most(others: Sequence[Alert], survey: Survey) -> Iterator[Alert]:
 
     The caller adds the headline.
     """
-    lately = Runner.objects.filter(last_seen_at__gt=survey.now - HEARD_WITHIN)
-    if not survey.expected or not _has_lost_most_of_a_kind(lately, survey):
+    heard_since = survey.now - HEARD_WITHIN
+    if not survey.expected or not _kinds_mostly_lost(heard_since, survey.now - settings.LIMITS.silent_after):
         return
+    lately = Runner.objects.filter(last_seen_at__gt=heard_since)
     needs = survey.once(present_needs)
     short = [need for need in map(needs.of_contest, needs.forecasts) if need and 2 * need.workers < need.needed]
     serving = [group for need in short for group in need.serving]
@@ -206,14 +208,16 @@ def _lost_most(others: Sequence[Alert], survey: Survey) -> Iterator[Alert]:
             yield replace(alert, concerns=frozenset(work.lane for work in need.works), pools=frozenset(need.pools))
 
 
-def _has_lost_most_of_a_kind(runners: QuerySet[Runner], survey: Survey) -> bool:
-    """Return True if most workers of some kind of runner are silent or unwell.
+@prepared
+def _kinds_mostly_lost(heard_since: Parameter, silent_before: Parameter) -> QuerySet[Runner, tuple[UUID]]:
+    """Return the kinds of runners of which most workers are silent or unwell.
 
-    Otherwise no pool can have lost most of its workers, and the forecasts need not be read.
+    Without one, no pool can have lost most of its workers, and the forecasts need not be read.
     """
-    is_lost = Q(last_seen_at__lt=survey.now - settings.LIMITS.silent_after) | IS_UNWELL
+    runners = Runner.objects.filter(last_seen_at__gt=heard_since)
+    is_lost = Q(last_seen_at__lt=silent_before) | IS_UNWELL
     kinds = runners.filter(state=RunnerState.APPROVED, paused_at=None).order_by().values("kind")
-    return kinds.annotate(lost=Sum("workers", filter=is_lost)).filter(lost__gt=Sum("workers") / 2).exists()
+    return kinds.annotate(lost=Sum("workers", filter=is_lost)).filter(lost__gt=Sum("workers") / 2).values_list("kind")
 
 
 def _usual_workers(need: Need, heard: set[str]) -> int:

@@ -17,7 +17,7 @@ from judging.ledger.audit import shown
 from judging.models import AlertFacts, Job, Problem, ReaperStep
 from judging.periodic.run import ENDING_LEASES, steps_of
 from judging.periodic.step_runs import failing_steps
-from judging.queue.runners.blame import blamed_problems, blamed_runners, recent_leases
+from judging.queue.runners.blame import EndedLease, blamed_problems, blamed_runners, recent_leases
 from judging.queue.runners.pause_failing import held_back_runners
 from judging.rules.failures import MORE_MEMORY
 from judging.rules.wording import reworded
@@ -70,6 +70,10 @@ def _has_swept(survey: Survey) -> bool:
     return is_recent(survey.installation.last_sweep_at, SWEEP_LATE, now=survey.now)
 
 
+def _runs_in_vain(survey: Survey) -> bool:
+    return failing_steps().filter(name=ENDING_LEASES, failed_at__gt=survey.now - SWEEP_LATE).exists()
+
+
 @source("the reaper", REAPER, OVERDUE)
 def of_the_reaper(survey: Survey) -> Iterator[Alert]:
     # A full database or a failing storage makes steps fail too, and has an alert of its own.
@@ -82,8 +86,7 @@ def of_the_reaper(survey: Survey) -> Iterator[Alert]:
         remedy = f"Read the log, fix the cause, and run “{settings.COMMAND} {command}”."
         yield Alert(REAPER, headline, remedy, step.name, since=step.failing_since, cause=step.error)
 
-    runs_in_vain = failing_steps().filter(name=ENDING_LEASES, failed_at__gt=survey.now - SWEEP_LATE)
-    if survey.has_room and not _has_swept(survey) and not runs_in_vain:
+    if survey.has_room and not _has_swept(survey) and not _runs_in_vain(survey):
         headline = "The reaper has not run lately, so jobs of lost runners do not return to the queue."
         yield Alert(REAPER, headline, f"Is “{settings.COMMAND} reap” in cron?", since=survey.installation.last_sweep_at)
 
@@ -97,7 +100,13 @@ def of_the_reaper(survey: Survey) -> Iterator[Alert]:
 
 @source("failed jobs", FAILING, PROBLEM, GIVEN_UP)
 def of_failures(survey: Survey) -> Iterator[Alert]:
-    leases = recent_leases()
+    yield from _of_leases(recent_leases())
+    yield from _of_given_up(survey)
+
+
+def _of_leases(leases: list[EndedLease]) -> Iterator[Alert]:
+    if not leases:
+        return
     blamed = blamed_runners(leases) | blamed_problems(leases)
     for runner in Runner.objects.filter(id__in=blamed, state=RunnerState.APPROVED, paused_at=None):
         blame = blamed[runner.id]
@@ -105,7 +114,7 @@ def of_failures(survey: Survey) -> Iterator[Alert]:
         cause = f"The last reason it gave: {as_sentence(blame.reason)}"
         alert = Alert(FAILING, headline, "Look at it, or pause it.", runner.id, red=False, row=str(runner.id), cause=cause)
         yield with_given_up_jobs(alert, runner.id) if blame.is_broken else alert
-    held_back = held_back_runners() if leases else {}
+    held_back = held_back_runners()
     for held in sorted(held_back.keys() - blamed.keys()):
         headline = f"{held_back[held]} failed on three teams' jobs in a row. It leaves those problems to other runners for five minutes."
         yield Alert(FAILING, headline, "To end that now, pause and resume it.", held, red=False, row=str(held))
@@ -119,6 +128,9 @@ def of_failures(survey: Survey) -> Iterator[Alert]:
             cause=f"The last reason: {as_sentence(blamed[problem.id].reason)}",
             concerns=frozenset([problem.id]),
         )
+
+
+def _of_given_up(survey: Survey) -> Iterator[Alert]:
     for failed in given_up_lately((work.lane for work in survey.expected), survey.now):
         cause, remedy = as_sentence(capfirst(reworded(failed.reason))), "Remove the cause"
         if failed.out_of_room:

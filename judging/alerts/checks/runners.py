@@ -15,6 +15,7 @@ from django.conf import settings
 from django.db.models import Q, QuerySet
 from django.urls import reverse_lazy
 
+from config.shared.prepared import Parameter, prepared
 from judging.alerts.checks.servers import is_without_server
 from judging.alerts.kinds import NO_PROOF, Alert, FixPage, Kind, as_sentence, shortened, source
 from judging.capacity import queries
@@ -23,7 +24,8 @@ from judging.capacity.machines import (
     LATELY,
     Machine,
     differences_of,
-    machines_of,
+    machine_rows,
+    machines_in,
     unpaused_runners,
 )
 from judging.capacity.survey import Survey
@@ -83,8 +85,7 @@ UNEQUAL = Kind("unequal", FixPage.POOLS, "verdicts-are-wrong-or-vary")
 def of_runners(survey: Survey) -> Iterator[Alert]:
     now = survey.now
     if not is_without_server(survey):
-        has_trouble = ~Q(fault="", broken_languages={}, shortages=[])
-        troubled = list(_present(now).filter(has_trouble).order_by("-fault", "name", "id"))
+        troubled = _troubled(_present_since(now))
         yield from [*_broken(troubled), *_silent(now), *_late_fleets(now), *_paused()]
         yield from [*_short(survey.covers, troubled), *_lost_packages(now), *_shared_keys(now)]
         yield from unequal_pools(now).values()
@@ -112,8 +113,49 @@ def _about(runner: Runner, kind: Kind, headline: str, remedy: str, **details: An
     return Alert(kind, headline, remedy, runner.id, row=str(runner.id), concerns=frozenset(runner.pools), **details)
 
 
-def _present(now: datetime) -> QuerySet[Runner]:
-    return unpaused_runners().filter(last_seen_at__gt=now - settings.LIMITS.connected_within)
+def _present_since(now: datetime) -> datetime:
+    return now - settings.LIMITS.connected_within
+
+
+def _present(since: Parameter) -> QuerySet[Runner]:
+    return unpaused_runners().filter(last_seen_at__gt=since)
+
+
+@prepared
+def _troubled(since: Parameter) -> QuerySet[Runner]:
+    has_trouble = ~Q(fault="", broken_languages={}, shortages=[])
+    return _present(since).filter(has_trouble).order_by("-fault", "name", "id")
+
+
+@prepared
+def _unfetched(since: Parameter) -> QuerySet[Runner, Any]:
+    return _present(since).exclude(unfetched={}).values_list("name", "unfetched")
+
+
+@prepared
+def _sharing_a_key(since: Parameter) -> QuerySet[Runner]:
+    return unpaused_runners().exclude(shared_with="").filter(process_heard_at__gt=since)
+
+
+@prepared
+def _last_seen_between(first: Parameter, last: Parameter) -> QuerySet[Runner, tuple[UUID]]:
+    return unpaused_runners().filter(last_seen_at__range=(first, last)).exclude(IS_FLEET).values_list("id")
+
+
+@prepared
+def _fleets_due(now: Parameter) -> QuerySet[Runner]:
+    return Runner.objects.filter(IS_FLEET, member_due_at__lte=now).order_by("name")
+
+
+@prepared
+def _paused_runners() -> QuerySet[Runner]:
+    paused = Runner.objects.filter(state=RunnerState.APPROVED, paused_at__isnull=False, fleet__paused_at=None)
+    return paused.order_by("-paused_at")
+
+
+@prepared
+def _present_machines(since: Parameter) -> QuerySet[Runner, Any]:
+    return machine_rows(_present(since))
 
 
 def _broken(troubled: Sequence[Runner]) -> Iterator[Alert]:
@@ -145,9 +187,11 @@ def _short(covers: Covers, troubled: Sequence[Runner]) -> Iterator[Alert]:
 def _lost_packages(now: datetime) -> Iterator[Alert]:
     """Yield one alert for each package that runners cannot fetch, however many runners miss it."""
     reasons: dict[UUID | None, dict[str, str]] = defaultdict(dict)
-    for name, unfetched in _present(now).exclude(unfetched={}).values_list("name", "unfetched"):
+    for name, unfetched in _unfetched(_present_since(now)):
         for version_id, reason in unfetched.items():
             reasons[identifier(version_id)][name] = reason
+    if not reasons:
+        return
     versions = ProblemVersion.objects.filter(id__in=[key for key in reasons if key])
     for version in versions.select_related("problem", "package").order_by("id"):
         name, reason = next(iter(reasons[version.id].items()))
@@ -177,16 +221,17 @@ def _shared_keys(now: datetime) -> Iterator[Alert]:
 
     They displace each other at every heartbeat.
     """
-    shared = unpaused_runners().exclude(shared_with="").filter(process_heard_at__gt=now - settings.LIMITS.connected_within)
-    for runner in shared:
+    for runner in _sharing_a_key(_present_since(now)):
         names = " and ".join(sorted([runner.process_name, runner.shared_with]))
         remedy = "On the cloned computer, delete the file “key” in its runner state folder. Restart both runners, and approve the new key."
         yield _about(runner, SHARED_KEY, f"Two computers use one key: {names}.", remedy)
 
 
 def _silent(now: datetime) -> Iterator[Alert]:
-    fell_silent = Q(last_seen_at__range=(now - LATELY, now - settings.LIMITS.silent_after))
-    quiet = unpaused_runners().filter(fell_silent).exclude(IS_FLEET).only("name", "tags", "state", "fleet", "max_members", "last_seen_at")
+    ids = [key for (key,) in _last_seen_between(now - LATELY, now - settings.LIMITS.silent_after)]
+    if not ids:
+        return
+    quiet = unpaused_runners().filter(id__in=ids).only("name", "tags", "state", "fleet", "max_members", "last_seen_at")
     for runner in queries.with_contact(quiet).filter(is_heard=False):
         if not queries.has_gone(runner):
             remedy = "Check its computer and network, or pause it."
@@ -195,7 +240,7 @@ def _silent(now: datetime) -> Iterator[Alert]:
 
 
 def _late_fleets(now: datetime) -> Iterator[Alert]:
-    for fleet in Runner.objects.filter(IS_FLEET, member_due_at__lte=now).order_by("name"):
+    for fleet in _fleets_due(now):
         headline = f"The fleet {fleet.name} needs a runner, but no healthy runner has joined."
         remedy = "Check its autoscaler, and the log of a runner that tries to join."
         yield _about(fleet, FLEET, headline, remedy, since=fleet.member_due_at)
@@ -203,8 +248,7 @@ def _late_fleets(now: datetime) -> Iterator[Alert]:
 
 def _paused() -> Iterator[Alert]:
     """Yield an alert for each paused runner. A paused fleet gets one for all its members."""
-    paused = Runner.objects.filter(state=RunnerState.APPROVED, paused_at__isnull=False, fleet__paused_at=None)
-    for runner in paused.order_by("-paused_at"):
+    for runner in _paused_runners():
         alert = _about(
             runner,
             PAUSED,
@@ -233,7 +277,7 @@ def offering_to_judge_again(alert: Alert, button: str = "Judge given-up jobs aga
 def unequal_pools(now: datetime) -> dict[str, Alert]:
     """Return, by the pool's name, how its runners differ in architecture, compilers or speed."""
     pools: dict[str, list[Machine]] = defaultdict(list)
-    for machine in machines_of(_present(now)):
+    for machine in machines_in(_present_machines(_present_since(now))):
         for pool in machine.pools:
             pools[pool].append(machine)
     fallbacks = fallback_names() if pools else {}
