@@ -301,11 +301,15 @@ def look_into(user: User, slug: str, *, everything: bool, only: Limit | None = N
     return Seen(found, shown, times, team)
 
 
+def may_go_on() -> Q:
+    """Return the condition for a contest in which some team may work after its end."""
+    return Q(personal_times__extra_minutes__gt=0) | Q(rounds__late_period__isnull=False)
+
+
 def not_over(contests: QuerySet[Activity]) -> list[UUID]:
     """Return those of these contests in which any team can still work."""
     now = database_now()
-    may_go_on = Q(personal_times__extra_minutes__gt=0) | Q(rounds__late_period__isnull=False)
-    candidates = contests.filter(~ended_now() | may_go_on).distinct()
+    candidates = contests.filter(~ended_now() | may_go_on()).distinct()
     return [contest.id for contest in candidates if not is_over(contest, at=now)]
 
 

@@ -13,7 +13,7 @@ from config.shared.prepared import InArray, Parameter, prepared
 from contests.access import ended_now, in_exam_mode, started_now
 from contests.models import Activity, Assignment, Reservation
 from contests.models.options import ContestKind
-from contests.visibility import not_over
+from contests.visibility import may_go_on, not_over
 from judging.capacity.coverage import ExpectedWork
 from judging.rules.states import Priority
 
@@ -28,14 +28,15 @@ LONGEST_OVERTIME = timedelta(days=90)
 
 def expected_work(within: timedelta) -> list[ExpectedWork]:
     """A part with pools of its own needs them only around its own time."""
-    ended = [contest for (contest,) in _ended_lately()]
+    ended = [contest for (contest,) in _ended_with_overtime()]
     going_on = not_over(Activity.objects.filter(id__in=ended)) if ended else []
     return _work_in(_near_problems(going_on, within=within))
 
 
 @prepared
-def _ended_lately() -> QuerySet[Activity, tuple[UUID]]:
-    return Activity.objects.filter(ended_now(), closes_at__gt=Clock() - LONGEST_OVERTIME).values_list("id")
+def _ended_with_overtime() -> QuerySet[Activity, tuple[UUID]]:
+    ended = Activity.objects.filter(ended_now(), closes_at__gt=Clock() - LONGEST_OVERTIME)
+    return ended.filter(may_go_on()).order_by().values_list("id").distinct()
 
 
 @prepared

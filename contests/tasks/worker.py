@@ -13,6 +13,7 @@ import structlog
 from django.db import Error, connection, reset_queries
 from procrastinate.jobs import Job
 
+from config.db_backend.connection import Connection
 from config.shared.scratch_folders import tidy_data_folder
 from contests.tasks import attempts, status
 from contests.tasks.definition import Queue, task_named
@@ -74,7 +75,7 @@ class Worker:
         self._next_tidying = 0.0
         self._is_idle = False
         """True if the last step found no task on the whole site, and none was announced since."""
-        self._listening: object = None
+        self._listening: Connection | None = None
         self._stop_heard, self._stop_told = multiprocessing.Pipe(duplex=False)
 
     def stop(self) -> None:
@@ -135,7 +136,7 @@ class Worker:
     def _rest(self) -> None:
         """Sleep until the next step. Without tasks, that is the next announcement or heartbeat."""
         if self._is_idle and self._listening and self._listening is connection.connection:
-            wakers = [connection.connection.fileno(), self._stop_heard]
+            wakers = [self._listening.fileno(), self._stop_heard]
             multiprocessing.connection.wait(wakers, self._next_heartbeat - time.monotonic())
         else:
             self._wait(POLL_SECONDS)

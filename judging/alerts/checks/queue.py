@@ -17,8 +17,9 @@ from judging.ledger.audit import shown
 from judging.models import AlertFacts, Job, Problem, ReaperStep
 from judging.periodic.run import ENDING_LEASES, steps_of
 from judging.periodic.step_runs import failing_steps
-from judging.queue.runners.blame import EndedLease, blamed_problems, blamed_runners, recent_leases
+from judging.queue.runners.blame import blamed_problems, blamed_runners, recent_leases
 from judging.queue.runners.pause_failing import held_back_runners
+from judging.rules.blame import EndedLease
 from judging.rules.failures import MORE_MEMORY
 from judging.rules.wording import reworded
 from judging.text import listed, many

@@ -134,7 +134,6 @@ def test_the_next_sweep_finds_what_only_the_clock_has_changed(clock, sweep):
     factories.submission()
     factories.claimed(factories.box())
     queue.switch_maintenance(Maintenance.DRAINING, reason="an upgrade")
-    Job.objects.update(lease_until=clock.now() + timedelta(days=1))
     sweep()
     sweep()
     assert Installation.read().level == Maintenance.DRAINING
