@@ -5,10 +5,11 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from django.db.models import Exists, OuterRef, Q
+from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.urls import reverse_lazy
 
 from config.shared.database import Clock
+from config.shared.prepared import prepared
 from contests.models import MessageState, Participant, Webhook, WebhookMessage
 from judging.alerts import Alert, Kind, Link, source
 from judging.capacity import Survey
@@ -51,9 +52,14 @@ MISSED = replace(PAUSED, name="webhook-missed")
 KEEPS_FAILING = replace(PAUSED, name="webhook-failing")
 
 
+@prepared
+def _all_webhooks() -> QuerySet[Webhook]:
+    return Webhook.objects.all()
+
+
 @source("webhooks", PAUSED, UNSENT, MISSED, KEEPS_FAILING)
 def alerts_of_webhooks(survey: Survey) -> Iterator[Alert]:
-    for webhook in Webhook.objects.all():
+    for webhook in _all_webhooks():
         failure = failure_of(webhook)
         is_unsent = survey.now - webhook.followed_at > PATIENCE
         if webhook.paused_because:

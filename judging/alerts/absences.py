@@ -23,16 +23,15 @@ from runners.models import Runner, RunnerState
 
 def note_absences(survey: Survey, alerts: Sequence[Alert]) -> None:
     """End a pool's period and begin another whenever its numbers change."""
-    lasting = AlertPeriod.objects.filter(IS_ABSENCE, ended_at=None)
     with one_read():
         found = _absences(survey)
         headlines = {AWAY.key(pool): headline for pool, headline in found.items()}
-        if headlines == dict(lasting.values_list("key", "headline")):
+        if headlines == dict(_lasting_headlines()):
             return
     with one_transaction():
         # Two watches take turns.
         list(Installation.objects.select_for_update())
-        known = {period.key: period for period in lasting}
+        known = {period.key: period for period in _lasting()}
         for pool, headline in found.items():
             earlier = known.pop(AWAY.key(pool), None)
             if earlier and earlier.headline == headline:
@@ -48,6 +47,15 @@ def note_absences(survey: Survey, alerts: Sequence[Alert]) -> None:
                 began_at=began_at,
             )
         end_periods([period.id for period in known.values()], survey.now)
+
+
+def _lasting() -> QuerySet[AlertPeriod]:
+    return AlertPeriod.objects.filter(IS_ABSENCE, ended_at=None)
+
+
+@prepared
+def _lasting_headlines() -> QuerySet[AlertPeriod, tuple[str, str]]:
+    return _lasting().values_list("key", "headline")
 
 
 @prepared

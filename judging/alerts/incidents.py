@@ -12,7 +12,7 @@ from judging.alerts.checks.servers import this_host
 from judging.alerts.kinds import SWEEP_LATE, Alert
 from judging.alerts.news import improved_from
 from judging.alerts.periods import note_gap, note_periods
-from judging.capacity.survey import Survey
+from judging.capacity.survey import Survey, stored_incidents
 from judging.files.presence import this_server
 from judging.models import Incident, Installation
 from judging.transactions import one_read, one_transaction
@@ -31,7 +31,7 @@ def record(alerts: Sequence[Alert]) -> None:
         kept_since = Coalesce("alerts_kept_since", Clock())
         while not Installation.objects.update(last_watch_at=Clock(), alerts_kept_since=kept_since):
             Installation.objects.get_or_create(id=1)
-        known = Incident.objects.in_bulk()
+        known = {incident.key: incident for incident in stored_incidents()}
         if not known and not alerts:
             return
         now = database_now()

@@ -7,7 +7,10 @@ from functools import cached_property
 from typing import Any, TypeVar
 from uuid import UUID
 
+from django.db.models import QuerySet
+
 from config.shared.database import database_now
+from config.shared.prepared import prepared
 from judging.capacity import queries, waits
 from judging.capacity.backlogs import Backlog, backlogs
 from judging.capacity.coverage import PATIENT_LANES, Covers, ExpectedWork, Sample, covers_of, expected_work, samples_of
@@ -16,6 +19,11 @@ from judging.queue.runners.fallbacks import fallback_names
 from runners.models import paused_pools
 
 T = TypeVar("T")
+
+
+@prepared
+def stored_incidents() -> QuerySet[Incident]:
+    return Incident.objects.all()
 
 
 @dataclass
@@ -44,7 +52,7 @@ class Survey:
 
     @cached_property
     def incidents(self) -> dict[str, Incident]:
-        return Incident.objects.in_bulk()
+        return {incident.key: incident for incident in stored_incidents()}
 
     @cached_property
     def expected(self) -> Sequence[ExpectedWork]:

@@ -14,6 +14,7 @@ import structlog
 from django.db.models import F, Q, QuerySet
 
 from config.shared.database import Clock, recent
+from config.shared.prepared import prepared
 from judging.errors import NotFound, StorageUnavailable
 from judging.files.blobs import is_whole, open_checked
 from judging.files.presence import open_for_runner, this_server, wait_if_away, why_away
@@ -35,6 +36,11 @@ If it stops for this long, others take over.
 def misses() -> QuerySet[LeaseToken]:
     """Return the last lease of each job that waits for a file."""
     return LeaseToken.objects.filter(missed_at__isnull=False, job__state=JobState.QUEUED)
+
+
+@prepared
+def _missed_ids() -> QuerySet[LeaseToken, tuple[UUID]]:
+    return misses().order_by().values_list("job")
 
 
 def open_sent_file(file: StoredFile, *, job: UUID, runner: UUID) -> IO[bytes]:
@@ -100,6 +106,8 @@ def resume_found() -> None:
     """
     own = Q(missed_by=this_server())
     with one_read():
+        if not _missed_ids():
+            return
         waiting = list(misses().filter(own | ~recent("missed_at", SERVER_GONE)).values_list("job", "missing_file"))
         if not waiting or why_away():
             return

@@ -30,10 +30,11 @@ BESIDE = "ASSIZE_BENCH_BESIDE"
 CASES = {
     "an idle server with PostgreSQL": ("serve", 0),
     "the same with 3 waiting runners": ("serve", 3),
-    "all that `start` runs, with its runner": ("start", 0),
+    # A new runner spends minutes on its precompiled files, which is no cost of being idle.
+    "`start` without its runner": ("start --no-runner", 0),
 }
-SETTLING_ROUNDS = 2
-"""Meanwhile the worker loads its code, and `start` runs its daily jobs."""
+SETTLING_ROUNDS = 3
+"""Meanwhile the worker loads its code, each connection plans its statements, and `start` runs its daily jobs."""
 
 
 def idle(address: str, size: Size) -> Iterator[Figure]:

@@ -60,7 +60,7 @@ def site_with_contest(checkout: Path, command: str, *, runners: int) -> Iterator
         crew = [Machine(UUID(key), token) for key, token in json.loads(filled.stdout.splitlines()[-1])]
 
         quiet = subprocess.DEVNULL
-        arguments = [*manage, command, "--port", str(port)]
+        arguments = [*manage, *command.split(), "--port", str(port)]
         server = Server(port, subprocess.Popen(arguments, env=environment, cwd=checkout, stdout=quiet, stderr=quiet))
         try:
             come_up(server)

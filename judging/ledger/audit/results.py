@@ -5,8 +5,9 @@ from dataclasses import dataclass
 from uuid import UUID
 
 from django.db import connection
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 
+from config.shared.prepared import prepared
 from judging.ledger.covered import TABLES
 from judging.models import Audit, AuditResult, AuditScope, LedgerRecord
 from judging.rules.states import OF_SUBMISSIONS, RecordType
@@ -79,9 +80,14 @@ class Shown:
     behind: bool
 
 
+@prepared
+def _newest_of_each_sort() -> QuerySet[Audit]:
+    return Audit.objects.order_by("scope", "result", "-id").distinct("scope", "result")
+
+
 def shown() -> Shown:
     """Asked by the dashboard every other second: in two looks, however many audits there were."""
-    audits = list(Audit.objects.order_by("scope", "result", "-id").distinct("scope", "result"))
+    audits = _newest_of_each_sort()
     audits.sort(key=lambda audit: audit.id, reverse=True)
     wrong = next((audit for audit in audits if audit.result == AuditResult.DIVERGED), None)
     mended = wrong is not None and any(_mends(audit, wrong) for audit in audits)

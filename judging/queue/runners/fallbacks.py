@@ -1,6 +1,11 @@
 """Name a pool's fallback, which is another pool that helps it. fallback_jobs.sql says with which jobs."""
 
+from typing import Any
+
+from django.db.models import QuerySet
+
 from config.shared.contests import contests
+from config.shared.prepared import prepared
 from judging.errors import MalformedRequest, NotFound
 from judging.queue.runners.locks import runners_lock
 from runners.models import Pool
@@ -26,4 +31,9 @@ def _refusal(reason: str) -> MalformedRequest:
 
 def fallback_names() -> dict[str, str]:
     """Return the fallback of each pool that has one."""
-    return dict(Pool.objects.exclude(fallback=None).values_list("name", "fallback__name"))
+    return dict(_with_fallbacks())
+
+
+@prepared
+def _with_fallbacks() -> QuerySet[Pool, Any]:
+    return Pool.objects.exclude(fallback=None).values_list("name", "fallback__name")
