@@ -136,7 +136,7 @@ class Worker:
     def _rest(self) -> None:
         """Sleep until the next step. Without tasks, that is the next announcement or heartbeat."""
         if self._is_idle and self._listening and self._listening is connection.connection:
-            wakers = [self._listening.fileno(), self._stop_heard]
+            wakers = [self._listening.fileno(), self._stop_heard.fileno()]
             multiprocessing.connection.wait(wakers, self._next_heartbeat - time.monotonic())
         else:
             self._wait(POLL_SECONDS)
