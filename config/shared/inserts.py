@@ -43,7 +43,8 @@ def insert(rows: Sequence[Model], *related: Sequence[Model]) -> None:
     """
     if not rows:
         return
-    steps, values = [], []
+    steps: list[str] = []
+    values: list[Any] = []
     for others in filter(None, related):
         sql, own_values = insertion(others)
         steps.append(f"related_{len(steps)} AS ({sql})")

@@ -4,6 +4,7 @@ PostgreSQL grants a row's shared lock even while another transaction waits for t
 so busy senders could keep an erasure out for ever. Both sides first queue for an advisory lock.
 """
 
+from typing import Any
 from uuid import UUID
 
 from django.db.models import QuerySet
@@ -32,7 +33,7 @@ def hold_place(team: Participant, *, lane: UUID | None = None) -> None:
 
     With a `lane`, then do what `hold_lane` does. Raises NotEnrolled if the team was erased meanwhile.
     """
-    place = [_subject(team.id), _subject(team.activity_id), team.id]
+    place: list[Any] = [_subject(team.id), _subject(team.activity_id), team.id]
     with prepared_cursor() as cursor:
         if lane is None:
             cursor.execute(_HOLD, place)
