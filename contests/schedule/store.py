@@ -1,7 +1,6 @@
 """Read a contest's times, and save a change to them. No other code writes times: tests/system/sources/test_one_writer.py checks that."""
 
 from collections.abc import Callable, Collection, Iterable
-from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
 from functools import partial
@@ -39,7 +38,7 @@ from contests.schedule.values import Change, PartTimes, Pause, PlacedProblem, Sc
 from contests.scoreboard.stored import assignments_of
 from judging.errors import NotFound, Refusal
 from judging.models import Lane, Submission
-from judging.queue.exclude import ExclusionUnchanged, include
+from judging.queue.exclude import include_all
 from judging.queue.submit import TOO_LATE
 from judging.senders import after_senders
 from judging.transactions import one_transaction
@@ -188,12 +187,7 @@ def count_late(contest: Activity, plan: Plan, *, by: str, reason: str, tell_newe
     """
 
     def count(submissions: Iterable[SentSubmission]) -> int:
-        counted = 0
-        for sent in submissions:
-            with suppress(ExclusionUnchanged, NotFound):
-                include(sent.id, by=by, reason=reason)
-                counted += 1
-        return counted
+        return include_all([sent.id for sent in submissions], by=by, reason=reason)
 
     def count_newer() -> None:
         newer = _plan_of_newer(contest, plan)

@@ -26,16 +26,16 @@ OF_A_REJUDGING = re.compile(r"rejudging [0-9a-f-]{36}")
 """A rejudging keeps its reason itself, and its thousands of records only name it."""
 
 
-def with_salted_reason(move: Move, *, actor: str) -> Move:
-    """Store a person's reason, and return the move with its digest instead. Call it in the move's transaction."""
+def with_salted_reason(move: Move, *, actor: str) -> tuple[Move, LedgerReason | None]:
+    """Return the move with a digest in place of a person's reason, and the row to store with the move."""
     member = "reason" if move.type in SALTED else "note"
     text = str(move.data.get(member) or "")
     if not text or actor in ("system", "reaper") or OF_A_REJUDGING.fullmatch(text):
-        return move
+        return move, None
     salt = new_salt()
     digest = hashlib.sha256(f"{salt}{text}".encode()).hexdigest()
-    LedgerReason.objects.create(digest=digest, subject=move.job, at=move.at, salt=salt, text=text)
-    return move._replace(data={**move.data, member: digest, "salted": True})
+    reason = LedgerReason(digest=digest, subject=move.job, at=move.at, salt=salt, text=text)
+    return move._replace(data={**move.data, member: digest, "salted": True}), reason
 
 
 def readable_data(record: LedgerRecord) -> dict[str, Any]:

@@ -1,9 +1,11 @@
 """Exclude a submission from the results, or count it again. It is still judged and shown."""
 
+from collections.abc import Collection
 from uuid import UUID
 
 from judging.errors import NotFound, Refusal
 from judging.models import Submission
+from judging.queue.in_batches import Batch, in_batches, write_batch
 from judging.queue.lock import lock_thread
 from judging.rules.states import RecordType
 from judging.text import storable
@@ -25,6 +27,21 @@ def exclude(submission: UUID, *, by: str, reason: str) -> None:
 def include(submission: UUID, *, by: str, reason: str) -> None:
     """Count an excluded submission again. Raises the same refusals as `exclude`."""
     _set(submission, RecordType.INCLUDED, by=by, reason=storable(reason))
+
+
+def include_all(submissions: Collection[UUID], *, by: str, reason: str) -> int:
+    """Count the excluded ones among these submissions again, and return their number."""
+    excluded = Submission.objects.filter(deleted_at=None, excluded_at__isnull=False)
+
+    def include_batch(batch: Batch) -> int:
+        ids = list(excluded.filter(id__in=batch).values_list("id", flat=True))
+        excluded.filter(id__in=ids).update(excluded_at=None, excluded_reason="")
+        for submission in ids:
+            batch[submission].record_for_submission(submission, RecordType.INCLUDED, actor=by, reason=storable(reason))
+        write_batch(batch)
+        return len(ids)
+
+    return sum(in_batches(excluded.filter(id__in=submissions), include_batch))
 
 
 def _set(submission: UUID, kind: RecordType, *, by: str, reason: str) -> None:

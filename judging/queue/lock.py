@@ -9,7 +9,7 @@ An operation uses it like this:
         locked.write()                 # Store the changed jobs and their ledger records.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import Any
@@ -24,7 +24,7 @@ from judging.ledger.append import Change, Fallback, Outcome, Route, Statement, T
 from judging.ledger.covered import SUBMISSION, TICKET
 from judging.ledger.reasons import with_salted_reason
 from judging.ledger.records import row_document
-from judging.models import LeaseToken, Thread
+from judging.models import LeaseToken, LedgerReason, Thread
 from judging.notify import Event, Judged, Work, announce
 from judging.rules.job import Illegal, JobRow, Move, Scalar, column_of
 from judging.rules.limits import displaced_on_return, head_of
@@ -49,6 +49,10 @@ SELECT {LOCK_COLUMNS}
 FROM unnest(%s::uuid[]) WITH ORDINALITY each (job, place), LATERAL judge_lock(NULL, each.job, true) locked
 ORDER BY each.place
 """
+_LOCK_FREE = f"""
+SELECT {LOCK_COLUMNS}
+FROM unnest(%s::uuid[]) each (thread), LATERAL judge_lock(each.thread, NULL, true) locked
+"""
 _FINISHED_BEFORE = f"""
 SELECT {", ".join(_JOB)} FROM judging_job
 WHERE thread_id = %s AND finished_at < %s ORDER BY finished_at, id
@@ -70,6 +74,7 @@ class LockedThread:
     """The thread's open jobs, and the job that `lock_job` was asked for."""
     changes: list[Change] = field(default_factory=list)
     also: list[Statement] = field(default_factory=list)
+    reasons: list[LedgerReason] = field(default_factory=list)
 
     def move(self, job: UUID, kind: RecordType, *, actor: str, **data: Scalar | dict[str, Any]) -> JobRow:
         """Apply a move to a job, and return its new row. Raises Illegal if the rules forbid the move.
@@ -79,7 +84,7 @@ class LockedThread:
         before = self.jobs.get(job)
         # The ledger stores a member of a StrEnum as a plain string.
         plain = {name: str(value) if isinstance(value, str) else value for name, value in data.items()}
-        move = with_salted_reason(self._next_move(kind, job, plain), actor=actor)
+        move = self._salted(self._next_move(kind, job, plain), actor=actor)
         after = apply(before, move)
         self.changes.append(Change(move, actor, before, after))
         self.jobs[job] = after
@@ -149,7 +154,7 @@ class LockedThread:
 
     def record_for_submission(self, submission: UUID, kind: RecordType, *, actor: str, **data: Any) -> None:
         """Record a change that the caller has made to a submission's row. No job changes."""
-        move = with_salted_reason(self._next_move(kind, submission, data), actor=actor)
+        move = self._salted(self._next_move(kind, submission, data), actor=actor)
         self.changes.append(Change(move, actor, None, None))
 
     def finished_before(self, moment: datetime) -> list[JobRow]:
@@ -172,6 +177,7 @@ class LockedThread:
         """Store the changes. After the commit, announce finished jobs and newly claimable work."""
         if not self.changes:
             return
+        LedgerReason.objects.bulk_create(self.reasons)
         route = append(self._outcome(), also=self.also)
         events = list(self._take_events())
         if route is not None:
@@ -182,13 +188,19 @@ class LockedThread:
         number = self.thread.n + len(self.changes) + 1
         return Move(kind, subject, self.at, data, number)
 
+    def _salted(self, move: Move, *, actor: str) -> Move:
+        move, reason = with_salted_reason(move, actor=actor)
+        if reason is not None:
+            self.reasons.append(reason)
+        return move
+
     def _outcome(self) -> Outcome:
         return Outcome(self.thread, self.changes, head_of(self.jobs.values()), self.at)
 
     def _take_events(self) -> set[Event]:
         """Clear the changes that were written, and return an event for each job that they finished."""
         rows = [change.after for change in self.changes if change.after]
-        self.changes, self.also = [], []
+        self.changes, self.also, self.reasons = [], [], []
         return {Judged(row.submission) for row in rows if row.state in FINISHED}
 
 
@@ -231,14 +243,25 @@ def lock_free_jobs(jobs: Sequence[UUID]) -> list[tuple[UUID, LockedThread]]:
     with prepared_cursor() as cursor:
         cursor.execute(_LOCK_EACH, [list(jobs)])
         rows = cursor.fetchall()
+    by_job: dict[UUID, LockedThread] = {}
+    for locked in _locked_threads_from(rows):
+        by_job |= dict.fromkeys(locked.jobs, locked)
+    return [(job, by_job[job]) for job in jobs if job in by_job]
+
+
+def lock_free_threads(threads: Collection[UUID]) -> dict[UUID, LockedThread]:
+    """Lock those of these threads that no other transaction has locked, and return them by id."""
+    with prepared_cursor() as cursor:
+        cursor.execute(_LOCK_FREE, [list(threads)])
+        rows = cursor.fetchall()
+    return {locked.thread.id: locked for locked in _locked_threads_from(rows)}
+
+
+def _locked_threads_from(rows: Sequence[Sequence[Any]]) -> list[LockedThread]:
     rows_by_thread: dict[UUID, list[Sequence[Any]]] = {}
     for row in rows:
         rows_by_thread.setdefault(row[1], []).append(row)
-    by_job: dict[UUID, LockedThread] = {}
-    for thread_rows in rows_by_thread.values():
-        if locked := locked_thread_from(thread_rows):
-            by_job |= dict.fromkeys(locked.jobs, locked)
-    return [(job, by_job[job]) for job in jobs if job in by_job]
+    return list(filter(None, map(locked_thread_from, rows_by_thread.values())))
 
 
 def write_all(threads: Sequence[LockedThread]) -> None:
@@ -246,6 +269,7 @@ def write_all(threads: Sequence[LockedThread]) -> None:
     changed = [locked for locked in threads if locked.changes]
     if not changed:
         return
+    LedgerReason.objects.bulk_create(reason for locked in changed for reason in locked.reasons)
     routes = append_all([locked._outcome() for locked in changed])
     events: set[Event] = {work_of(route) for route in routes}
     for locked in changed:
