@@ -5,16 +5,18 @@ Withdrawing many submissions can be repeated after a crash.
 """
 
 from collections.abc import Callable, Iterable
+from functools import partial
 from uuid import UUID
 
 from config.shared.signing import signed
 from judging.errors import NotFound
 from judging.models import Submission, Ticket
 from judging.notify import Judged, announce
+from judging.queue.in_batches import Batch, in_batches, write_batch
 from judging.queue.lock import lock_thread
 from judging.rules.states import OPEN, RecordType
 from judging.text import storable
-from judging.transactions import one_read, one_transaction
+from judging.transactions import one_transaction
 
 
 def delete_submission(submission: UUID, *, by: str, reason: str, forget_keys: bool = False) -> bool:
@@ -30,17 +32,24 @@ def _delete(submission: UUID, *, by: str, reason: str, forget_keys: bool) -> boo
     thread = Submission.objects.filter(id=submission).values_list("thread", flat=True).first()
     if thread is None:
         raise NotFound
-    locked = lock_thread(thread)
-    if not Submission.objects.filter(id=submission, deleted_at=None).update(deleted_at=locked.at):
-        return False
+    batch = {submission: lock_thread(thread)}
+    return _delete_batch(batch, by=by, reason=reason, forget_keys=forget_keys) == 1
+
+
+def _delete_batch(batch: Batch, *, by: str, reason: str, forget_keys: bool) -> int:
+    live = list(Submission.objects.filter(id__in=batch, deleted_at=None).values_list("id", flat=True))
+    marked = [Submission(id=submission, deleted_at=batch[submission].at) for submission in live]
+    Submission.objects.bulk_update(marked, ["deleted_at"])
     if forget_keys:
-        Ticket.objects.filter(submission=submission).delete()
-    locked.record_for_submission(submission, RecordType.WITHDRAWN, actor=by, reason=reason, forget_keys=forget_keys)
-    for job in [job for job in locked.jobs.values() if job.submission == submission and job.state in OPEN]:
-        locked.move(job.id, RecordType.DELETE_MARKED, actor=by, reason=reason)
-    locked.write()
-    announce(Judged(submission))
-    return True
+        Ticket.objects.filter(submission__in=live).delete()
+    for submission in live:
+        locked = batch[submission]
+        locked.record_for_submission(submission, RecordType.WITHDRAWN, actor=by, reason=reason, forget_keys=forget_keys)
+        for job in [job for job in locked.jobs.values() if job.submission == submission and job.state in OPEN]:
+            locked.move(job.id, RecordType.DELETE_MARKED, actor=by, reason=reason)
+    write_batch(batch)
+    announce(*map(Judged, live))
+    return len(live)
 
 
 def delete_work_of(
@@ -54,16 +63,15 @@ def delete_work_of(
 ) -> int:
     """Withdraw all submissions of these authors and in these lanes.
 
-    Return how many this call withdrew. Most are withdrawn one by one, while new ones can still
+    Return how many this call withdrew. Most are withdrawn in batches, while new ones can still
     arrive. One last transaction withdraws the rest. It first calls `lock_out`, which must wait for
     submissions under way and block new ones.
     """
     live = Submission.objects.filter(deleted_at=None)
     chosen = live.filter(author__in=list(authors)) | live.filter(lane__in=list(lanes))
     found = chosen.order_by("id").values_list("id", flat=True)
-    with one_read():
-        ids = list(found)
-    withdrawn = sum(delete_submission(submission, by=by, reason=reason, forget_keys=forget_keys) for submission in ids)
+    withdraw = partial(_delete_batch, by=by, reason=storable(reason), forget_keys=forget_keys)
+    withdrawn = sum(in_batches(chosen, withdraw))
     with signed(by), one_transaction():
         if lock_out is not None:
             lock_out()

@@ -25,6 +25,7 @@ from judging.models import (
     SubmissionFile,
     Ticket,
 )
+from judging.queue.in_batches import Batch, in_batches, write_batch
 from judging.queue.lock import LockedThread, lock_thread
 from judging.rules.states import OPEN, RecordType
 from judging.transactions import one_read, one_transaction
@@ -45,33 +46,37 @@ def erase_content(submissions: QuerySet[Submission], *, by: str, proving: Collec
     """
     records = LedgerRecord.objects.filter(job=OuterRef("id"), type=RecordType.ERASED)
     not_erased = submissions.filter(~Exists(records), deleted_at__isnull=False)
-    with one_read():
-        found = list(not_erased.values_list("id", "thread"))
+
+    def erase_batch(batch: Batch) -> tuple[int, list[UUID]]:
+        ids = not_erased.filter(id__in=batch).values_list("id", flat=True)
+        due = {submission: batch[submission] for submission in ids}
+        return len(due), _erase_content(due, by=by, proving=proving)
+
     erased = 0
-    for submission, thread in found:
-        with one_transaction():
-            locked = lock_thread(thread)
-            if not not_erased.filter(id=submission).exists():
-                continue
-            files = _erase_content(locked, submission, by=by, proving=proving)
+    for count, files in in_batches(not_erased, erase_batch):
         _remove_all(files)
-        erased += 1
+        erased += count
     return erased
 
 
-def _erase_content(locked: LockedThread, submission: UUID, *, by: str, proving: Collection[str]) -> list[UUID]:
-    results = Result.objects.filter(submission=submission)
-    unsalted = [str(job) for job in results.filter(salt="").order_by("job").values_list("job", flat=True)]
-    blanked = [job for job in unsalted if job not in proving]
-    locked.record_for_submission(submission, RecordType.ERASED, actor=by, whole=False, blanked=blanked)
-    locked.write()
-    results.filter(job__in=[UUID(job) for job in blanked]).update(**dict(zip(DOCUMENTS, BLANK_DOCUMENTS, strict=True)))
+def _erase_content(batch: Batch, *, by: str, proving: Collection[str]) -> list[UUID]:
+    results = Result.objects.filter(submission__in=batch)
+    blanked: dict[UUID, list[str]] = {submission: [] for submission in batch}
+    for submission, job in results.filter(salt="").order_by("job").values_list("submission", "job"):
+        if str(job) not in proving:
+            blanked[submission].append(str(job))
+    for submission, locked in batch.items():
+        locked.record_for_submission(submission, RecordType.ERASED, actor=by, whole=False, blanked=blanked[submission])
+    write_batch(batch)
+
+    blanked_jobs = [UUID(job) for jobs in blanked.values() for job in jobs]
+    results.filter(job__in=blanked_jobs).update(**dict(zip(DOCUMENTS, BLANK_DOCUMENTS, strict=True)))
     for result in results.exclude(salt=""):
         public = public_documents(result.documents, result.salt, result.metrics)
-        results.filter(id=result.id).update(salt="", metrics="", **dict(zip(DOCUMENTS, public, strict=True)))
-    Submission.objects.filter(id=submission).update(props="", salt="")
-    LeaseToken.objects.filter(job__submission=submission).update(runs=None)
-    return _delete_files([submission])
+        Result.objects.filter(id=result.id).update(salt="", metrics="", **dict(zip(DOCUMENTS, public, strict=True)))
+    Submission.objects.filter(id__in=batch).update(props="", salt="")
+    LeaseToken.objects.filter(job__submission__in=batch).update(runs=None)
+    return _delete_files(list(batch))
 
 
 def erase_whole(submissions: QuerySet[Submission], *, by: str, most: int | None = None) -> int:

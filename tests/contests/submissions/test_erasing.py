@@ -106,14 +106,13 @@ def test_what_arrives_while_a_rehearsal_is_reset_is_withdrawn_too(contest, stude
     Activity.objects.update(demo=True)
     for _ in range(3):
         send(student, contest)
-    real, late = delete.delete_submission, []
+    real = delete.in_batches
 
-    def delete_while_one_more_comes(submission, **said):
-        if not late:
-            late.append(send(student, contest)["id"])
-        return real(submission, **said)
+    def delete_while_one_more_comes(*arguments):
+        yield from real(*arguments)
+        send(student, contest)
 
-    monkeypatch.setattr(delete, "delete_submission", delete_while_one_more_comes)
+    monkeypatch.setattr(delete, "in_batches", delete_while_one_more_comes)
 
     assert reset_rehearsal(contest.activity.id, by=BY, reason="over again") == 4
     assert live() == 0

@@ -80,13 +80,13 @@ def test_a_submission_sent_after_a_wide_delete_is_not_deleted(one_problem):
 def test_what_arrives_during_a_wide_delete_is_deleted_too(one_problem, monkeypatch):
     author = new_id()
     one_problem.submit(author=author)
-    real = delete_module.delete_submission
+    real = delete_module.in_batches
 
-    def one_more_arrives(submission, **said):
+    def one_more_arrives(*arguments):
+        yield from real(*arguments)
         one_problem.submit(author=author)
-        return real(submission, **said)
 
-    monkeypatch.setattr(delete_module, "delete_submission", one_more_arrives)
+    monkeypatch.setattr(delete_module, "in_batches", one_more_arrives)
 
     assert queue.delete_work_of(authors=[author], by=OPERATOR, reason="left") == 2
     assert not Job.objects.filter(state="queued").exists()
