@@ -5,6 +5,7 @@ It is Python 3, unless one of the jury's accepted solutions passes only in PyPy.
 
 import json
 from collections.abc import Iterable, Sequence
+from uuid import UUID
 
 from django.db.models import Exists, OuterRef
 
@@ -95,6 +96,12 @@ def with_default_python(props: str, *, prefers_pypy: bool) -> str:
 
 def give_default_python(assignment: Assignment) -> None:
     """Decide a problem's default, and give it to the waiting programs that were sent before that."""
+    for submission, props in waiting_with_other_python(assignment).items():
+        queue.amend(submission, props=props, reason="the problem's default Python has changed")
+
+
+def waiting_with_other_python(assignment: Assignment) -> dict[UUID, str]:
+    """Decide a problem's default. Return the waiting programs that lack it, each with its new props."""
     settle_default_python(assignment)
     with one_read():
         waiting = Job.objects.filter(lane=assignment.lane_id, state=JobState.QUEUED, fence=0)
@@ -102,9 +109,7 @@ def give_default_python(assignment: Assignment) -> None:
         sent = dict(unchosen.values_list("submission", "submission__props"))
         prefers_pypy = bool(sent) and PyPyByDefault.objects.filter(assignment=assignment).exists()
         due = {props: with_default_python(props, prefers_pypy=prefers_pypy) for props in set(sent.values())}
-    for submission, props in sent.items():
-        if due[props] != props:
-            queue.amend(submission, props=due[props], reason="the problem's default Python has changed")
+    return {submission: due[props] for submission, props in sent.items() if due[props] != props}
 
 
 def failing_by_default(assignment: Assignment, items: Iterable[VerificationItem]) -> list[Finding]:

@@ -18,7 +18,7 @@ from config.shared.prepared import prepared
 from contests.matters import Trouble
 from contests.models import Activity, Assignment
 from contests.problems import trials
-from contests.problems.default_python import give_default_python
+from contests.problems.default_python import give_default_python, waiting_with_other_python
 from contests.problems.doubts import Review, review_of, reviews_of
 from contests.problems.review import mark_checked, may_be_correct
 from judging import queue
@@ -28,6 +28,7 @@ from judging.errors import JobStateWrong
 from judging.models import Hold, Job
 from judging.models.facts import lacks_tests
 from judging.queue.background.batches import each_safely
+from judging.queue.background.carry_over import at_replaced_version
 from judging.rules.states import OPEN, JobState, Priority
 from judging.transactions import one_read
 from judging.verification import NothingPromised, PackageUnfit, VerificationBusy
@@ -37,6 +38,8 @@ from runners.agent.rules.findings import Finding
 
 WAITED_FOR = "teams' submissions wait for this trial"
 MOST_NAMED = 3
+MOST_IN_A_REQUEST = 5
+"""If more waiting jobs need another version or Python, a request leaves the end of the hold to the sweep."""
 
 
 def review_holds() -> None:
@@ -96,9 +99,20 @@ def _review(lane: UUID, *, may_wait: bool) -> bool:
     elif review.unproven:
         queue.keep_hold(lane, Hold.DOUBT)
     elif review.version:
+        if not may_wait and _takes_long_to_end(review.task):
+            return False
         give_default_python(review.task)
         queue.end_hold(lane, version=review.version.id, config=review.task.lane.config, may_wait=may_wait)
     return True
+
+
+def _takes_long_to_end(assignment: Assignment) -> bool:
+    """Return True if so many jobs must be rewritten first that a team's submission should not wait for that."""
+    with one_read():
+        if _teams_jobs().filter(lane=assignment.lane_id).count() <= MOST_IN_A_REQUEST:
+            return False
+        outdated = at_replaced_version().filter(lane=assignment.lane_id).count()
+    return outdated + len(waiting_with_other_python(assignment)) > MOST_IN_A_REQUEST
 
 
 def _lacks_trial(review: Review) -> bool:

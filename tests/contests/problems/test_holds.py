@@ -6,11 +6,14 @@ import zipfile
 from datetime import timedelta
 
 import pytest
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import timezone
 
 from contests.importing.copying import copy_problems
 from contests.models import Activity, Assignment, ContestOptions
+from contests.problems import holds
 from contests.problems.packages import set_time_limit
 from contests.problems.statements import statement_of
 from contests.situations.settled import Cause, settlement_of
@@ -170,6 +173,24 @@ def test_the_list_before_the_start_names_the_doubt(jury, box):
 
     assert "validator_flag" in words(page)
     assert dialog(task) in page.text
+
+
+def test_a_submission_does_not_wait_while_many_others_get_the_corrected_version(jury, cup, box, monkeypatch):
+    monkeypatch.setattr(holds, "MOST_IN_A_REQUEST", 1)
+    task = added(jury, cup, MISSPELT)
+    first, _ = send(task), send(task)
+    replace_zip(jury, task, problem("Sum"))
+    # Only while a trial is awaited does a submission look at the hold.
+    queue.keep_hold(task.lane_id, Hold.TRIAL)
+
+    with CaptureQueriesContext(connection) as statements:
+        send(task)
+
+    assert sum("judge_write(" in statement["sql"] for statement in statements) == 1
+    assert claim(box) is None
+    queue.sweep()
+    held = claim(box)
+    assert (held.row.submission, held.row.version) == (first.submission, present_version(task).id)
 
 
 def test_after_a_correction_the_waiting_submission_is_judged_by_the_new_version(jury, cup, box):
