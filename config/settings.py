@@ -205,12 +205,11 @@ def _session() -> str:
     then the server itself refuses, and the connection is kept.
 
     READ COMMITTED is required: after waiting for a row lock, a statement must see what was committed meanwhile.
-    JIT is off, because it would compile a long statement anew for each run, although it finds nothing.
     """
     if switch("ASSIZE_DB_POOLER"):
         return ""
     level = r"-c default_transaction_isolation=read\ committed"
-    return " ".join([*(f"-c {name}={value}" for name, value in DATABASE_TIMEOUTS_MS.items()), level, "-c jit=off"])
+    return " ".join([*(f"-c {name}={value}" for name, value in DATABASE_TIMEOUTS_MS.items()), level])
 
 
 # What libpq does not do by itself: give up a machine that went silent instead of refusing. The kernel asks after two idle seconds,

@@ -233,7 +233,7 @@ class OwnSubmissions:
 def _listed(found: ContestSubmissionQuerySet) -> ContestSubmissionQuerySet:
     """Each gets the `file_name` of its first file."""
     files = SubmissionFile.objects.filter(submission=OuterRef("id")).order_by("position")
-    return listed(found).annotate(file_name=Subquery(files.values("file_name")[:1]))
+    return listed(found).annotate(file_name=Subquery(files.values("file_name")[:1]))  # type: ignore[no-redef]
 
 
 @prepared

@@ -11,10 +11,13 @@ from datetime import date
 from itertools import chain
 from typing import Any
 
-from django.db import DatabaseError, connection
+from django.db import DatabaseError, connection, transaction
 
 from config.shared.database import prepared_cursor
 from config.shared.registry import Periodic
+
+# A lock on one step's table must not delay the others. JIT would compile the long statement anew for each run.
+_QUICKLY = "SELECT set_config('lock_timeout', '10ms', true), set_config('jit', 'off', true)"
 
 _empty_queries: dict[Periodic, list[str]] = {}
 """The SQL of each step that found nothing when it last ran."""
@@ -49,7 +52,8 @@ class IdleSteps:
 
 def _find_nothing(queries: list[str]) -> bool:
     # After an error the step itself runs. It then fails under its own name, or records new SQL.
-    with suppress(DatabaseError), prepared_cursor() as cursor:
+    with suppress(DatabaseError), transaction.atomic(), prepared_cursor() as cursor:
+        cursor.execute(_QUICKLY)
         cursor.execute(" UNION ALL ".join(f"SELECT 1 FROM ({query}) found" for query in queries))
         return cursor.rowcount == 0
     return False

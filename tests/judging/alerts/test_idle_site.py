@@ -1,14 +1,15 @@
 """An idle site's rounds are cheap, and still find new work in the very next round."""
 
 import threading
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from datetime import timedelta
 from unittest.mock import Mock
 
 import pytest
-from django.db import connection
+from django.db import OperationalError, connection
 from django.db.models.sql.compiler import SQLCompiler
 from django.utils import timezone
+from psycopg.errors import LockNotAvailable
 
 from config.shared.registry import Every, Periodic
 from contests.tasks.tables import rows
@@ -205,3 +206,28 @@ def test_a_step_whose_sql_is_outdated_runs_again():
     sweep_of(step)
 
     assert step.work.call_count == 1
+
+
+def test_a_lock_on_one_steps_table_does_not_hold_up_the_check_of_the_others():
+    free, locked = step_that(lambda: list(Job.objects.all())), step_that(find_problems)
+    sweep_of(free, locked)
+    other = connection.copy()
+    other.set_autocommit(False)
+    with closing(other), connection.cursor() as cursor:
+        other.cursor().execute("LOCK TABLE judging_problem")
+        # Without a limit of its own, the check would now wait until the statement is ended.
+        cursor.execute("SET lock_timeout = 0")
+        errors = []
+
+        def note_errors(execute, *statement):
+            try:
+                return execute(*statement)
+            except OperationalError as error:
+                errors.append(type(error.__cause__))
+                raise
+
+        with connection.execute_wrapper(note_errors):
+            sweep_of(free)
+    connection.close()
+
+    assert (errors, free.work.call_count) == ([LockNotAvailable], 1)
