@@ -11,7 +11,7 @@ from config.doctor.judging import check_judging
 from judging import queue
 from judging.alerts import receivers
 from judging.alerts.current import SOURCES, UNCHECKED, declared_kinds
-from judging.alerts.kinds import ALERTS, Alert
+from judging.alerts.kinds import ALERTS, Alert, Scope
 from judging.alerts.watch import watch
 from judging.capacity.machines import LATELY
 from judging.models import Job
@@ -233,7 +233,8 @@ def test_every_declared_kind_is_told_and_only_its_proof_resolves_it(clock, recei
     def find(source):
         assert source.name not in failing
         standing = [kind for kind in source.kinds if kind.name in is_red]
-        return [Alert(kind, f"[{kind.name}].", "", UUID(int=1), red=is_red[kind.name]) for kind in standing]
+        vanished = UUID(int=1)
+        return [Alert(kind, f"[{kind.name}].", "", vanished, red=is_red[kind.name], scope=Scope(vanished)) for kind in standing]
 
     def listen(times, status=200):
         receiver.status = status
