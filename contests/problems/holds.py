@@ -39,7 +39,7 @@ from runners.agent.rules.findings import Finding
 WAITED_FOR = "teams' submissions wait for this trial"
 MOST_NAMED = 3
 MOST_IN_A_REQUEST = 5
-"""If more waiting jobs need another version or Python, a request leaves the end of the hold to the sweep."""
+"""If more waiting jobs need another version or Python, a team's request leaves the end of the hold to the sweep."""
 
 
 def review_holds() -> None:
@@ -49,15 +49,15 @@ def review_holds() -> None:
     each_safely(held, partial(_review, may_wait=True), of="holds")
 
 
-def review_hold(lane: UUID) -> None:
+def review_hold(lane: UUID, *, is_for_team: bool = True) -> None:
     """Look at one hold at once, after a submission or an answer. If that fails, the sweep does it."""
-    each_safely([lane], partial(_review, may_wait=False), of="holds")
+    each_safely([lane], partial(_review, may_wait=False, is_for_team=is_for_team), of="holds")
 
 
 def answer(assignment: Assignment, findings: Iterable[Finding]) -> None:
     """Store that these warnings need no correction, and let the submissions go that waited for it."""
     mark_checked(assignment, findings)
-    after_commit(partial(review_hold, assignment.lane_id))
+    after_commit(partial(review_hold, assignment.lane_id, is_for_team=False))
 
 
 def _with_waiting_teams() -> QuerySet[Assignment]:
@@ -74,7 +74,7 @@ def _teams_jobs() -> QuerySet[Job]:
     return Job.objects.filter(state=JobState.QUEUED, submission__author__isnull=False)
 
 
-def _review(lane: UUID, *, may_wait: bool) -> bool:
+def _review(lane: UUID, *, may_wait: bool, is_for_team: bool = False) -> bool:
     with one_read():
         waiting = _teams_jobs().filter(lane=lane).exclude(lane__hold="")
         first = waiting.select_related("lane__assignment").order_by("priority", "place").first()
@@ -99,7 +99,7 @@ def _review(lane: UUID, *, may_wait: bool) -> bool:
     elif review.unproven:
         queue.keep_hold(lane, Hold.DOUBT)
     elif review.version:
-        if not may_wait and _takes_long_to_end(review.task):
+        if is_for_team and _takes_long_to_end(review.task):
             return False
         give_default_python(review.task)
         queue.end_hold(lane, version=review.version.id, config=review.task.lane.config, may_wait=may_wait)

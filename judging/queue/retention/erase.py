@@ -129,10 +129,11 @@ def _delete_files(submissions: list[UUID]) -> list[UUID]:
     Ticket.objects.filter(submission__in=submissions).delete()
     outcomes = Outcome.objects.filter(job__in=Job.objects.filter(submission__in=submissions).values("id"))
     # Remove each output before its row, because nothing else leads to it.
-    for problem, job in outcomes.values_list("problem", "job"):
+    for outcome, problem, job in outcomes.values_list("id", "problem", "job"):
         run_outputs.remove(problem, job)
-    # A job that waits for its outcome needs the row to end.
-    outcomes.exclude(processed_at=None).delete()
+        # A job that waits for its outcome needs the row to end. One statement for each output also
+        # keeps the transaction from counting as idle while a slow storage works.
+        Outcome.objects.filter(id=outcome).exclude(processed_at=None).delete()
     return files
 
 
