@@ -19,6 +19,6 @@ def test_the_dialog_and_the_slip_name_the_pupil_s_other_places_within_the_limit(
     slip = operator.post(address, {"reason": "Wrong account", "anyway": "on"})
 
     assert f"/admin/contests/participant/{copied.id}/change/" in dialog.content.decode()
-    assert "place in Second round." in words(slip)
+    assert "entry in Second round." in words(slip)
     assert "theirs" not in words(dialog)
     assert str(own.id) not in dialog.content.decode()

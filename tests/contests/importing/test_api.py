@@ -140,7 +140,9 @@ def test_an_organizer_cannot_submit_in_a_strangers_name(transactional_db):
     post(script, "activities", title="Course")
     upload(script, problem("Sum"))
 
-    stranger, own = post(script, f"{COURSE}/teams", teams=[{"login": "stranger"}, {"name": "Otters"}]).json()["teams"]
+    teams = [{"login": "stranger"}, {"name": "Otters"}]
+    asked = post(script, f"{COURSE}/teams", teams=teams).json()
+    stranger, own = post(script, f"{COURSE}/teams", teams=teams, confirm=asked["confirm"]).json()["teams"]
 
     assert Activity.objects.get().organization == operator.operates.organization
     assert "existed already" in stranger["warning"]

@@ -291,13 +291,13 @@ def test_a_package_cannot_bring_factors_that_only_some_runners_would_apply(lesso
     assert "use overrideLimits" in statement.package_notes[0]
 
 
-# Its first call makes the claim's quick search miss. The second sets factors while the slow search chooses a lane.
+# Its first two calls make the claim's quick search miss. The third sets factors while the slow search chooses a lane.
 CHANGE_DURING_A_CLAIM = """
 CREATE TEMPORARY SEQUENCE calls;
 DROP FUNCTION judge_withdrawn;
 CREATE FUNCTION judge_withdrawn(text, text[]) RETURNS boolean LANGUAGE plpgsql AS $$
 BEGIN
-    IF nextval('calls') = 1 THEN
+    IF nextval('calls') <= 2 THEN
         RETURN true;
     END IF;
     UPDATE judging_lane SET config = '{"contestTimeFactors":{"python":3}}';
