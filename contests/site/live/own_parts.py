@@ -58,7 +58,7 @@ def render_own_parts(wanted: Subscription, snapshot: Snapshot, viewer: Viewer) -
             "csrf_token": TOKEN,
         }
         templates = TEMPLATES[wanted.kind]
-        parts = {name: render_to_string(template, context) for name, template in templates.items()}
+        parts: dict[str, str] = {name: render_to_string(template, context) for name, template in templates.items()}
     return OwnParts(parts)
 
 
