@@ -98,6 +98,20 @@ def test_a_backup_by_the_sites_role_brings_back_every_row_and_file(file, elsewhe
         equal()
 
 
+def test_the_dump_keeps_the_value_of_a_sequence_that_was_used_once():
+    with postgres.session() as database:
+        # The values of the site's own sequences depend on earlier tests.
+        database.execute("CREATE SEQUENCE used_once")
+        try:
+            database.execute("SELECT nextval('used_once')")
+            with database.transaction():
+                dump = b"".join(postgres.dump(database))
+        finally:
+            database.execute("DROP SEQUENCE used_once")
+
+    assert b"SELECT pg_catalog.setval('public.used_once', 1);" in dump
+
+
 def test_files_that_come_and_go_during_a_backup_leave_it_consistent(file, elsewhere, monkeypatch):
     unused, listed = factories.stored_file(b"unused"), stored.blobs
     sources = iter([b"before the last snapshot", b"after it"])

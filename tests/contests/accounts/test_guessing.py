@@ -141,6 +141,16 @@ def test_a_browser_is_known_to_the_account_that_logged_in_and_to_no_other(few):
     assert log_in(rival) == 429
 
 
+def test_a_browser_is_not_known_to_an_account_whose_id_begins_alike(few):
+    account("ada", id=1)
+    account("mallory", id=12)
+    rival = browser()
+    assert log_in(rival, name="mallory") == 200
+    guess()
+
+    assert log_in(rival) == 429
+
+
 def test_a_forged_cookie_makes_no_browser_known(few):
     ada = account("ada")
     guess()

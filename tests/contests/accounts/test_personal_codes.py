@@ -221,6 +221,13 @@ def test_new_passwords_for_all_replace_only_the_codes_that_were_not_entered(cup,
     assert enter(person("2"), codes_on(answer)[0]).status_code == 302
 
 
+def test_new_codes_for_some_leave_the_slips_of_the_others_valid(cup, codes):
+    renewed = personal_codes.renew_awaited(cup.activity, [ada().id])
+
+    assert list(renewed) == [ada().id]
+    assert enter(person("2"), codes[1]).status_code == 302
+
+
 def test_copied_teams_keep_their_accounts_or_need_codes_of_their_own(cup, client, codes):
     browser, later = person("1"), factories.ActivityFactory(slug="later")
     enter(browser, codes[0])

@@ -15,7 +15,7 @@ from contests.models import Activity, Clarification, Participant
 from contests.pools.routing import assign
 from contests.registry import CONTEST_MENU
 from judging import queue
-from judging.models import Rejudging, RejudgingItem
+from judging.models import Problem, Rejudging, RejudgingItem
 from judging.models.counting import counting_attempt
 from runners.models import Runner
 from tests import factories
@@ -215,6 +215,23 @@ def test_a_silent_machine_is_named_with_what_happens_next(cup, jury, clock):
     assert "another runner takes over" in words(jury.get(page_of(sent)))
     assert "1 other runner is idle." in words(jury.get(page_of(sent)))
     assert "judge-04 does not answer. It is judging Ravens's A." in words(jury.get("/admin/contest/cup/"))
+
+
+def test_silence_on_the_last_try_warns_that_judging_ends_without_a_verdict(cup, jury, clock):
+    Problem.objects.update(max_deliveries=1)
+    sent = cup.sent(cup.ravens)
+    box = factories.box()
+    held = factories.claimed(box).row
+    # Only a lease under which the runner has called counts as a try.
+    queue.renew(held.id, token=held.token, runner=box.id, lease_seconds=600)
+    Runner.objects.filter(id=box.id).update(product="assize-agent", last_seen_at=clock.now())
+    clock.forward(seconds=46)
+    Runner.objects.filter(id=factories.box().id).update(last_seen_at=clock.now())
+
+    page = words(jury.get(page_of(sent)))
+
+    assert "runners have taken this submission 1 time, and no try is left." in page
+    assert "takes over" not in page
 
 
 def test_a_lost_machine_is_not_called_harmless_while_submissions_wait(cup, jury, clock):

@@ -89,6 +89,15 @@ def test_rejudgings_and_rulings_change_the_current_judgement(cup, public):
     assert current(public) == ["AC"]
 
 
+def test_a_reader_that_is_several_pages_behind_gets_everything(cup, monkeypatch):
+    monkeypatch.setattr("contests.contest_api.feed.pages.PAGE", 3)
+    cup.at("running")
+    reader = Tool(cup.activity)
+
+    assert len(reader.follow()) > 3
+    reader.assert_knows(snapshot_of(cup.activity, PUBLIC))
+
+
 def test_an_erased_team_leaves_no_copy(cup, public):
     clarifications.ask(cup.ravens, "Ravens ask.", about=None)
     public.follow()

@@ -5,7 +5,9 @@ from django.contrib.auth import authenticate
 from django.contrib.auth.models import User
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from contests.models import Activity, Assignment, Participant
+from config.shared.database import database_now
+from contests.importing.api.drops import EFFECTS_UNTOLD
+from contests.models import Activity, Assignment, CandidateState, Drop, DropPurpose, DropState, Participant
 from judging import queue
 from judging.models import LedgerRecord, Submission
 from judging.queue import Report
@@ -118,6 +120,26 @@ def test_a_problem_that_gives_another_away_waits_for_its_confirmation(script):
     drop = script.get(f"/api/v1/{path}").json()
     assert (drop["state"], Assignment.objects.count()) == ("done", 2), drop
     assert post(script, f"{path}/confirm", candidates=asking).json()["code"] == "contest.dropDecided"
+
+
+def test_only_who_may_see_submissions_reads_the_teams_in_a_drops_questions(script):
+    effect = "Otters lose 30 points."
+    drop = Drop.objects.create(
+        contest=Activity.objects.get(),
+        purpose=DropPurpose.REPLACEMENT,
+        name="sum.zip",
+        state=DropState.ASKING,
+        created_at=database_now(),
+    )
+    drop.candidates.create(position=1, key="sum", name="Sum", state=CandidateState.UNCONFIRMED, effects=[effect])
+
+    def questions_for(*rights):
+        reader = program_of(StaffFactory(permissions=rights))
+        [candidate] = reader.get(f"/api/v1/{COURSE}/drops/{drop.id}").json()["candidates"]
+        return candidate["questions"]
+
+    assert questions_for("contests.view_assignment") == [EFFECTS_UNTOLD]
+    assert questions_for("contests.view_assignment", "judging.view_submission") == [effect]
 
 
 def test_an_upload_needs_its_round_and_tells_why_it_is_refused(script):

@@ -42,6 +42,15 @@ def test_judges_and_admins_get_limited_roles(cup, run, settings):
     assert client.get("/admin/contest/cup/").status_code == 302
 
 
+@pytest.mark.gate
+def test_a_password_that_repeats_the_login_or_the_name_is_replaced(run):
+    output = run(marmaduke_quill={"password": "marmaduke_quill"}, judge2={"name": "Philippa Heron", "password": "Philippa Heron"})
+
+    assert output.count("Its password was missing or weak.") == 2
+    assert not User.objects.get(username="marmaduke_quill").check_password("marmaduke_quill")
+    assert not User.objects.get(username="judge2").check_password("Philippa Heron")
+
+
 def test_one_bad_account_leaves_nothing_behind(run):
     for fault in ({"username": ""}, {"username": "two words"}, {"name": "x" * 200}):
         with pytest.raises(CommandError, match="No account was made"):

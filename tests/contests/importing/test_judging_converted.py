@@ -64,6 +64,18 @@ def test_the_checker_judges_what_the_interactor_wrote(judge):
     assert judge(files, ADD, "print(999)") == [ACCEPTED, WRONG]
 
 
+def test_a_checker_that_accepts_does_not_raise_the_interactors_part_of_the_points(judge):
+    interactor = """import sys
+print(open(sys.argv[1]).read(), end='', flush=True)
+with open(sys.argv[2], 'w') as output:
+    output.write(input())
+sys.stderr.write('partially correct (50) too many questions')
+sys.exit(50)"""
+    files = polygon(tests=POINTS, assets='<interactor><source path="talk.py"/></interactor>') | {"talk.py": interactor}
+
+    assert judge(files, ADD) == ["Partial, 50 of 100"]
+
+
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("judging", "message", "code", "result"),

@@ -165,9 +165,10 @@ def becomes_an_operator(cup):
     User.objects.update(is_staff=True)
 
 
-@first_in_gate(
-    "event", [sends, asks, reads, is_disqualified, gets_extra_time, changes_its_password, is_locked, leaves, becomes_an_operator]
-)
+OTHER_EVENTS = [asks, reads, is_disqualified, gets_extra_time, changes_its_password, leaves, becomes_an_operator]
+
+
+@pytest.mark.parametrize("event", [sends, is_locked, *(pytest.param(event, marks=pytest.mark.exhaustive) for event in OTHER_EVENTS)])
 def test_from_then_on_the_application_answers_a_team_itself(cup, event):
     cup.at("running")
     team = cup.browser(Role.TEAM)
