@@ -88,7 +88,7 @@ def test_a_room_is_reserved_for_one_activity_and_given_back(visit, log_in, shoot
     reserved = tags(scene)
 
     dialog = asked(page, "Give runners back")
-    dialog.get_by_text("Back to hall-a: judge-1, judge-2").wait_for()
+    dialog.get_by_text("Back to hall-a: judge-1 and judge-2").wait_for()
     dialog.get_by_text("No runner would be left to judge C").wait_for()
     dialog.get_by_label("Do it anyway").check()
     answer(dialog, "Give them back")
