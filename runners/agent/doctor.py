@@ -146,9 +146,10 @@ def _cost(box: Box, cancelled: Cancelled) -> Finding:
 def _language(box: Box, toolchains: Toolchains, language: Language, cancelled: Cancelled) -> Finding:
     """Compile and run a program in the box: a compiler that is there need not work."""
     what = f"language {language.id}"
-    missing = ", ".join(tool for tool in language.tools if tool not in toolchains.paths)
-    if missing:
-        return Finding(what, True, f"not here: {missing} not found; other runners get its jobs", mark="-")
+    if language.id not in toolchains.languages:
+        missing = ", ".join(tool for tool in language.tools if tool not in toolchains.paths)
+        why = f"{missing} not found" if missing else f"it needs version {language.since} or newer"
+        return Finding(what, True, f"not here: {why}; other runners get its jobs", mark="-")
     name, source = source_name(language), Blob.of(language.trial.encode())
     try:
         with holding(source):

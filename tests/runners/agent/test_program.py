@@ -5,12 +5,14 @@ import os
 import signal
 import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 from runners.agent import doctor, sandbox
 from runners.agent.client.identity import load_identity
+from runners.agent.rules.language_table import find_language
 from runners.agent.rules.languages import Toolchains
 from runners.agent.sandbox.hierarchy import find_hierarchy
 from runners.agent.sandbox.sweep import sweep
@@ -388,6 +390,16 @@ def test_the_doctor_finds_this_machine_fit(tmp_path):
     assert "BAD" not in done.stdout
     assert "language python3: Python 3" in done.stdout
     assert "ms a start" in done.stdout
+
+
+@pytest.mark.box
+def test_a_compiler_too_old_for_one_edition_is_no_fault_for_the_doctor(tmp_path, monkeypatch):
+    future = replace(find_language("python3"), since="99.0")
+    monkeypatch.setattr(doctor, "languages", lambda: [future])
+    out = io.StringIO()
+
+    assert doctor.examine(sandbox.BoxSettings(tmp_path / "scratch", f"d{os.getpid()}"), out) == 0
+    assert "language python3: not here: it needs version 99.0 or newer" in out.getvalue()
 
 
 @pytest.mark.exhaustive
