@@ -220,6 +220,14 @@ MEASURED = {"server", "disk", "storage", "audit", "maintenance", "missing-files"
 """On a sound site, these faults are over whatever they were about. Any other ends unmended if its subject has vanished."""
 
 
+def about_something_vanished(kind, *, red):
+    if kind.name in ("behind", "too_few"):
+        pools = frozenset([f"vanished-{kind.name}"])
+        return Alert(kind, f"[{kind.name}].", "", red=red, scope=Scope(pools=pools), pools=pools)
+    vanished = UUID(int=1)
+    return Alert(kind, f"[{kind.name}].", "", vanished, red=red, scope=Scope(vanished))
+
+
 @pytest.mark.exhaustive
 def test_every_declared_kind_is_told_and_only_its_proof_resolves_it(clock, receiver, monkeypatch):
     chance = random.Random(1)
@@ -232,9 +240,7 @@ def test_every_declared_kind_is_told_and_only_its_proof_resolves_it(clock, recei
 
     def find(source):
         assert source.name not in failing
-        standing = [kind for kind in source.kinds if kind.name in is_red]
-        vanished = UUID(int=1)
-        return [Alert(kind, f"[{kind.name}].", "", vanished, red=is_red[kind.name], scope=Scope(vanished)) for kind in standing]
+        return [about_something_vanished(kind, red=is_red[kind.name]) for kind in source.kinds if kind.name in is_red]
 
     def listen(times, status=200):
         receiver.status = status

@@ -146,7 +146,8 @@ def shown(page):
 
 
 def go_back(page):
-    page.evaluate("history.back()")
+    # After the call has returned: the navigation would otherwise destroy the context that must answer it.
+    page.evaluate("() => { setTimeout(() => history.back()); }")
 
 
 def test_pages_in_the_back_forward_cache_hold_no_stream_and_are_live_when_they_return(window, classroom):
