@@ -72,7 +72,7 @@ class Crowd:
         line.close()
         self.waits[kind].append(time.monotonic() - began)
         self.wrong += answer.status != 200
-        return answer.body.decode()
+        return answer.text
 
     async def open_board(self, query: str) -> None:
         self.boards.append(await self._come_back(f"{PAGE}/events?kind=scoreboard&language=en&{query}"))

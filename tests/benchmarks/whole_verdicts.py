@@ -177,7 +177,7 @@ class OpenPage:
         answer = await wire.get(PAGE, Cookie=self._cookie)
         wire.close()
         assert answer.status == 200, answer
-        return answer.body.decode()
+        return answer.text
 
 
 async def send_form(wire: Wire, session: str) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import gzip
 from typing import NamedTuple, cast
 
 
@@ -12,6 +13,13 @@ class Answer(NamedTuple):
     status: int
     head: bytes
     body: bytes
+
+    @property
+    def text(self) -> str:
+        """Return the body as a browser reads it. The server compresses the pages that readers share."""
+        is_compressed = b"content-encoding: gzip" in self.head.lower()
+        plain = gzip.decompress(self.body) if is_compressed else self.body
+        return plain.decode()
 
 
 class Wire(asyncio.Protocol):
