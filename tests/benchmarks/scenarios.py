@@ -1,11 +1,15 @@
-"""The scenarios. Each gets an empty database, so that none is slowed by another's rows."""
+"""The scenarios. Each gets an empty database and file storage, so that none is slowed by another's rows."""
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable, Iterator
-from contextlib import nullcontext
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
 from functools import partial
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from unittest.mock import patch
 
 from tests.benchmarks.caches import caches
 from tests.benchmarks.claims import claims
@@ -16,7 +20,7 @@ from tests.benchmarks.idle import idle
 from tests.benchmarks.imports import imports
 from tests.benchmarks.last_hour import last_hour
 from tests.benchmarks.measure import Figure
-from tests.benchmarks.opening import opening
+from tests.benchmarks.opening import opening, stored_in
 from tests.benchmarks.own_judges import own_judges
 from tests.benchmarks.pairs import pairs
 from tests.benchmarks.previews import large_previews, previews
@@ -72,5 +76,21 @@ SCENARIOS = {
 
 def run(name: str, size: Size, *, durable: bool) -> Iterator[Figure]:
     """The scenario's figures as they come. `durable`: commits wait for the disk."""
-    with scratch_database(durable=durable) if SCENARIOS[name].needs_database else nullcontext("") as address:
-        yield from SCENARIOS[name].run(address, size)
+    scenario = SCENARIOS[name]
+    database = scratch_database(durable=durable) if scenario.needs_database else nullcontext("")
+    with _scratch_storage(), database as address:
+        yield from scenario.run(address, size)
+
+
+@contextmanager
+def _scratch_storage() -> Iterator[None]:
+    """Give this process, and the servers that it starts, a new folder for their files.
+
+    A storage belongs to one database. With that of the user's site, or of an earlier scenario,
+    a server finds another site's marker and hands out no job.
+    """
+    with TemporaryDirectory() as data, stored_in(Path(data)), patch.dict(os.environ, ASSIZE_DATA=data):
+        for name in list(os.environ):
+            if name.startswith("ASSIZE_S3_"):
+                del os.environ[name]
+        yield

@@ -12,6 +12,7 @@ import psycopg
 import pytest
 from psycopg.conninfo import make_conninfo
 
+from judging.files.presence import MARKER
 from tests.benchmarks import verdicts
 from tests.benchmarks.size import SMALL
 
@@ -51,7 +52,12 @@ def databases_left(pid):
 
 @pytest.mark.timeout(600)
 def test_a_scenario_loses_no_work_and_leaves_no_database(tmp_path):
-    done = bench("waits", "--small", "--json", str(tmp_path / "figures.json"))
+    # The user's own site has marked its storage.
+    marker = tmp_path / "data" / "files" / MARKER
+    marker.parent.mkdir(parents=True)
+    marker.write_text("another site\n")
+
+    done = bench("waits", "--small", "--json", str(tmp_path / "figures.json"), ASSIZE_DATA=str(tmp_path / "data"))
     assert done.returncode == 0, done.stderr[-2000:]
 
     told = json.loads((tmp_path / "figures.json").read_text())
@@ -61,6 +67,7 @@ def test_a_scenario_loses_no_work_and_leaves_no_database(tmp_path):
     assert waits["60 waiting: lost"]["ratio"] == waits["60 waiting: doubled"]["ratio"] == 0
     assert waits["60 waiting: connections held"]["met"]
     assert all(figure["ours"][1] <= figure["ours"][0] <= figure["ours"][2] for figure in waits.values())
+    assert list(marker.parent.iterdir()) == [marker]
     assert databases_left(done.pid) == 0
 
 

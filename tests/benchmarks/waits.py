@@ -132,6 +132,8 @@ async def _session(
     for wire in hall.wires:
         wire.close()
     await asyncio.gather(*tasks)
+    if not hall.told:
+        raise RuntimeError(f"no waiting runner got a job, and {hall.refused} were refused")
     return _heard(hall, sent), facts
 
 
