@@ -9,6 +9,8 @@ from typing import NamedTuple
 
 from django.db import OperationalError, connection, connections
 
+from contests.problems.holds import review_holds
+from judging.queue.lanes.idle import rest_lanes
 from tests.support.locks import PATIENCE_SECONDS
 from tests.support.patience import until
 from tests.support.soundness import BREACHES
@@ -93,6 +95,11 @@ class Pair:
         return self._result(side, answer, other_answer)
 
     def _result(self, side, its_answer, other_answer):
+        if any(name.startswith("submit") for name in self.names):
+            # A submission does not wait for a change that has locked its lane.
+            # It leaves that lane's waking, and the end of its hold, to the sweep.
+            rest_lanes()
+            review_holds()
         answers = (other_answer, its_answer) if side else (its_answer, other_answer)
         return Result(answers, self.snapshot.changes())
 
@@ -131,6 +138,9 @@ class Pair:
         finally:
             goes_on.set()
         allowed = list(self.allowed)
+        # A claim takes effect when it picks its job, so one that has picked came first.
+        if self.names[side] in CLAIMS and "judge_write" in self.stops[side].statements[place]:
+            was_overtaken = False
         # A submission keeps the time of its arrival, so it is in time although the contest is ended while it is under way.
         if was_overtaken and self.names[side] in OTHERS and "end now" not in self.names:
             # The operator got an answer and can act on it, such as by rejudging after new tests.
