@@ -68,7 +68,7 @@ def checkout():
 
 
 def copy_project(copy):
-    for name in ("config", "contests", "judging", "queue_contract", "runners", "templates", "tests"):
+    for name in ("config", "contests", "judging", "runners", "templates", "tests"):
         shutil.copytree(PROJECT / name, copy / name)  # with the compiled files
     for name in ("manage.py", "pyproject.toml", "requirements.txt"):
         shutil.copy(PROJECT / name, copy)

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 from django.contrib import admin as django_admin
 from django.contrib.admin.models import LogEntry
+from django.db import connection
 from django.urls import reverse
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
@@ -307,6 +308,7 @@ def act_address(label, act):
 
 def state_of_things():
     """Return the rows that a GET and an act without a reason must not change."""
+    connection.check_constraints()  # The fixtures' own ledger records wait for a commit.
     return (
         sorted(Job.objects.values_list("id", "state", "priority", "voided_at")),
         sorted(Runner.objects.values_list("id", "state", "tags")),

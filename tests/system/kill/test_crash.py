@@ -25,8 +25,10 @@ from judging.queue import Report
 from tests import factories
 from tests.support.contest_api import Tool
 from tests.support.patience import until
+from tests.support.site import files_apart
 from tests.system.kill.standby import Server
 
+__all__ = ["files_apart"]  # The shared storage has the marker of another database.
 pytestmark = pytest.mark.exhaustive
 
 SITE_ROLE = """

@@ -137,7 +137,7 @@ def see_progress(reader, teacher):
         assert spoken.startswith(f"Grade {name}, ")
         assert spoken.rpartition(": ")[2] == cell
     stuck = panel(teacher, "Who is stuck")
-    assert text_of(stuck) == "Who is stuck A Test 3 (secret/1/003) fails: Heron"
+    assert text_of(stuck) == "Who is stuck A Test 3 fails: Heron"
     reader.picture("class-progress", grid, stuck)
 
 
