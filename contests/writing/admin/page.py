@@ -152,6 +152,8 @@ def _change(request: HttpRequest, subject: Subject, content: WrittenProblem, *, 
         sentences.append("Somebody else had changed another part of it meanwhile, and that change is kept.")
     if not saved.changes_judging:
         sentences.append("Its tests are the same, so all verdicts hold.")
+    elif assignment.submissions.existing().exclude(team=None).exists():
+        sentences.append("Earlier submissions are judged again, on hold.")
     note(request, assignment, " ".join(sentences))
     messages.success(request, " ".join(sentences))
     if saved.changes_judging:

@@ -233,6 +233,17 @@ def test_the_preview_is_the_converter_s_page_with_the_draft_s_pictures(client):
     assert files()[f"statement/{name}"] == png.getvalue()
 
 
+def test_saving_a_changed_test_says_that_earlier_submissions_are_rejudged(client, contest):
+    the_sum(client).save()
+    Form(client, EDIT).row(2, output="4").save()
+    assert "judged again" not in " ".join(told(client))
+    send(contest)
+
+    Form(client, EDIT).row(2, output="5").save()
+
+    assert "Problem A was saved. Earlier submissions are judged again, on hold." in told(client)
+
+
 @pytest.mark.exhaustive
 def test_a_changed_text_needs_no_rejudging_and_changed_tests_do(client, contest):
     the_sum(client).fill(points_rule="subtasks", subtask_points="40 60").row(2, subtask="1").row(3, subtask="2").save()
