@@ -11,6 +11,7 @@ from judging import queue
 from judging.models import Job, facts_of
 from judging.queue import Report
 from tests import factories
+from tests.support.holds import leave_out_trials
 from tests.support.writing import Form
 from tests.system.jury import dialogs
 
@@ -104,9 +105,11 @@ class School:
         """Give all points to every program that waits."""
         if not Job.objects.filter(state="queued").exists():
             return
+        leave_out_trials()
         box = factories.box(problem_types=("icpc@1",))
         while isinstance(job := queue.claim(box.id), queue.ClaimedJob):
             facts = facts_of(Job.objects.get(id=job.row.id).version)
             scores = [subtask["points"] for subtask in facts.subtasks]
             report = Report(verdict="Accepted", score=facts.max_score, max_score=facts.max_score, props=f'{{"groupScores": {scores}}}')
             queue.report(job.row.id, report, token=job.row.token, runner=box.id)
+        assert not Job.objects.filter(state="queued").exists(), "Without verdicts there is nothing to reveal."
