@@ -12,10 +12,18 @@ INSTANT = timedelta(microseconds=1)
 
 
 class Version(NamedTuple):
-    """A package of a problem. Two versions have the same one of `identities` where they have the same subtask."""
+    """A package of a problem. Two versions have the same one of `identities` where they have the same subtask.
+
+    They have the same package and `corrections` if they judge alike.
+    """
 
     package: Package
     identities: tuple[tuple[int, int], ...]
+    corrections: tuple[str, ...]
+    """The expected outputs that were typed in since the package came."""
+
+    def judges_like(self, other: "Version") -> bool:
+        return (self.package, self.corrections) == (other.package, other.corrections)
 
 
 @dataclass
@@ -40,7 +48,7 @@ class Problem:
     def worth(self) -> float | None:
         return self.points if self.package.shape is Shape.PASS_FAIL else self.package.highest_score
 
-    def replace(self, package: Package) -> None:
+    def replace(self, package: Package, corrections: tuple[str, ...] = ()) -> None:
         """A subtask stays the same one if it keeps its points and inputs, or if all names and points stay."""
         known = {}
         for version in self.versions:
@@ -50,7 +58,7 @@ class Problem:
         for position in (position for position, identity in enumerate(identities) if identity is None):
             before = self.versions[-1].identities[position] if is_corrected else None
             identities[position] = before if before and before not in identities else (len(self.versions), position)
-        self.versions.append(Version(package, tuple(identities)))
+        self.versions.append(Version(package, tuple(identities), corrections))
 
 
 @dataclass(eq=False)
@@ -127,6 +135,7 @@ class Contest:
     problems: list[Problem] = field(default_factory=list)
     submissions: list[Submission] = field(default_factory=list)
     rejudgings: list[Rejudging] = field(default_factory=list)
+    is_class: bool = False
     is_exam: bool = False
     grades: dict[tuple[str, str], Grade] = field(default_factory=dict)
     """By the team's name and the problem's id."""

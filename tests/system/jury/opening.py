@@ -51,6 +51,7 @@ def _create(session: Session, kind: str) -> None:
     session.tool = Client(headers={"Authorization": "Basic " + base64.b64encode(f"tool:{secret}".encode()).decode()})
     [part] = session.ids_on("problems/", "round")
     session.contest = Contest(SCORING[kind], hides_scoreboard, Timetable(start, start, parts={part: Part("")}))
+    session.contest.is_class = kind == "class"
     session.read_times()
 
 

@@ -66,6 +66,9 @@ class Change:
         session.read_times()
         if not self.outcome.is_saved:
             session.expect(Rule.WORDS_COME_TRUE, session.contest.times == self.before, "It refused, and times changed.")
+        # No step touches this switch, which is on in a class.
+        if "extensions_stay" in self.outcome.fields and session.contest.is_class:
+            session.contest.times.keep_extensions(self.before)
         self._follow_starts_taken_back()
         return self.outcome.is_saved
 

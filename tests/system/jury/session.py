@@ -51,6 +51,7 @@ class Rule(StrEnum):
     TOLD = "a webhook's receiver knows what the gradebook has"
     PRESENT_TESTS = "after a rejudging, every verdict comes from the present tests and limits"
     NOBODY_UNJUDGED = "no rejudging leaves a submission without a verdict"
+    NOBODY_WAITS = "no job waits while the runner is idle"
     CHECKER_AGREES = "the checker agrees"
 
 

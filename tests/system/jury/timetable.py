@@ -54,6 +54,21 @@ class Timetable:
     def extra_of(self, team: str | None, part: str) -> timedelta:
         return self.extra.get((team, part)) or self.extra.get((team, None), NO_TIME)
 
+    def keep_extensions(self, before: "Timetable") -> None:
+        """Let each extension end when it did before. Minutes for each part, or for a window, keep their length."""
+        only_part = next(iter(before.parts)) if len(before.parts) == 1 else None
+        for team, key in before.extra:
+            part = key or only_part
+            if part is None or self.deadline(part) == before.deadline(part):
+                continue
+            if any(times.parts[part].window or times.is_called_off(part) for times in (before, self)):
+                continue
+            extra = before.end_of(team, part) - self.deadline(part)
+            if extra > NO_TIME:
+                self.extra[team, key] = extra
+            else:
+                del self.extra[team, key]
+
     def start_of(self, team: str | None, part: str) -> datetime | None:
         """Return when a team started its window, if the part has windows."""
         return self.started.get((team, part)) if self.parts[part].window else None

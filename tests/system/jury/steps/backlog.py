@@ -8,6 +8,7 @@ from tests.system.jury.model import Judging, Problem, Rejudging
 from tests.system.jury.runner import draw_report
 from tests.system.jury.session import Rule, Session
 from tests.system.jury.steps.judging import judge, replace_package, send
+from tests.system.jury.sweeping import jobs_of_teams, rejudging_of, sweep
 from tests.system.jury.timetable import MINUTE
 
 BACKLOG = 4
@@ -88,19 +89,17 @@ def _end_leases(session: Session, running: list[tuple[str, dict]]) -> None:
             session.runner.release(job)
         else:
             session.wait_until(session.now + 2 * MINUTE)
-            queue.sweep()
+            sweep(session)
     session.watch()
 
 
 def _empty_queue(session: Session, rejudging: Rejudging, unheld: set[str]) -> None:
     """The next verdict of each `unheld` submission is not the rejudging's."""
-    while job := session.runner.claim():
-        if job["submissionId"] not in session.sent:
-            session.runner.accept_model_solution(job)
-            continue
-        _report(session, job, None if job["submissionId"] in unheld else rejudging)
+    for job in jobs_of_teams(session):
+        # The sweep may also have opened jobs for another problem.
+        owner = rejudging_of(session, job) or rejudging
+        _report(session, job, None if job["submissionId"] in unheld else owner)
         unheld.discard(job["submissionId"])
-    queue.work_off()
     session.watch()
 
 

@@ -14,14 +14,16 @@ def edit_problem(session: Session) -> None:
     form.fill(text=f"Edition {edition}")
     # The form shows only tests that it can write back.
     changes_test = session.random.random() < 0.5 and "test" in form.fields
+    corrections = problem.versions[-1].corrections
     if changes_test:
         form.row(1, output=f"answer {edition}")
+        corrections += (f"answer {edition}",)
     session.note(f"Edit the text of {problem.letter}{' and an expected output' * changes_test}")
     said = take_messages(form.save())
     session.note_post(form.address, Outcome(is_saved=True, words=said))
-    problem.replace(problem.package)
+    problem.replace(problem.package, corrections)
 
     has_submissions = any(one.problem is problem for one in session.contest.submissions)
-    offers_rejudging = f"Rejudge {problem.letter}" in said
-    session.expect(Rule.NOTHING_UNSAID, offers_rejudging == (changes_test and has_submissions), f"It said: {said}")
+    announces_rejudging = "judged again, on hold" in said
+    session.expect(Rule.NOTHING_UNSAID, announces_rejudging == (changes_test and has_submissions), f"It said: {said}")
     session.expect(Rule.WORDS_COME_TRUE, ("all verdicts hold" in said) != changes_test, f"It said: {said}")

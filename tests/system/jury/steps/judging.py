@@ -15,6 +15,7 @@ from tests.system.jury.model import Judging, Problem, Rejudging, Submission
 from tests.system.jury.packages import edited, zipped
 from tests.system.jury.runner import draw_report
 from tests.system.jury.session import UUID, Rule, Session
+from tests.system.jury.sweeping import jobs_of_teams, rejudging_of
 
 
 def submit(session: Session) -> None:
@@ -55,28 +56,32 @@ def send(session: Session, team: str, problem: Problem, form: dict[str, object])
 
 
 def judge(session: Session, rejudging: Rejudging | None = None) -> int:
-    """Let the runner empty the queue, and return how many jobs it had."""
+    """Let the runner empty the queue, and return how many jobs of this rejudging it had."""
     session.watch()
-    queue.work_off()  # as the server's sweep does
     submissions = {one.id: one for one in session.contest.submissions}
     # Drawn beforehand, so that the queue's order changes nothing.
     seed, count = session.random.random(), 0
-    while job := session.runner.claim():
-        if job["submissionId"] not in submissions:
-            session.runner.accept_model_solution(job)
-            continue
+    for job in jobs_of_teams(session):
         submission, edition = submissions[job["submissionId"]], session.runner.edition_of(job)
-        promised = len(submission.problem.versions) - 1 if rejudging else submission.edition
-        session.expect(Rule.WORDS_COME_TRUE, edition == promised, f"{submission} is judged by edition {edition}, not {promised}.")
+        owner = rejudging_of(session, job) or rejudging
+        _expect_present_tests(session, submission, edition, is_rejudged=owner is not None)
         version = submission.problem.versions[edition]
         report = draw_report(version.package, Random(f"{seed} {submission.name}"))
         session.runner.report(job, report)
-        submission.judgings.append(Judging(report, version, rejudging, session.runner.time_limit_of(job)))
+        submission.judgings.append(Judging(report, version, owner, session.runner.time_limit_of(job)))
         session.note(f"    {submission}: {report.verdict}, {report.score} of {report.max_score}, {list(report.group_scores)}")
-        count += 1
-    queue.work_off()
+        count += owner is rejudging
     session.watch()
     return count
+
+
+def _expect_present_tests(session: Session, submission: Submission, edition: int, *, is_rejudged: bool) -> None:
+    """A waiting submission may keep the edition that it was sent to, but only if that judges as the newest does."""
+    versions = submission.problem.versions
+    promised = {len(versions) - 1}
+    if not is_rejudged and versions[submission.edition].judges_like(versions[-1]):
+        promised.add(submission.edition)
+    session.expect(Rule.WORDS_COME_TRUE, edition in promised, f"{submission} is judged by edition {edition}, not {promised}.")
 
 
 def replace_package(session: Session, problem: Problem | None = None) -> None:

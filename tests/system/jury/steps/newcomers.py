@@ -7,6 +7,7 @@ from tests.system.jury.dialogs import page
 from tests.system.jury.runner import draw_report
 from tests.system.jury.session import Rule, Session
 from tests.system.jury.steps.judging import judge
+from tests.system.jury.sweeping import jobs_of_teams
 
 
 def practise(session: Session) -> None:
@@ -34,5 +35,9 @@ def _try(session: Session, *, is_over: bool) -> None:
         copy, _, letter = begun.url.partition("/problems/")
         session.expect(Rule.THE_PAGES_PROBLEM, f"Riddle {problem.name}" in page(newcomer, begun.url), "Practice has another problem.")
         newcomer.post(f"{copy}/submit", {"problem": letter, "language": "python3", "code": "print(1)", "key": letter})
-        job = session.runner.claim()
-        session.runner.report(job, draw_report(problem.versions[session.runner.edition_of(job)].package, Random(letter)))
+        judged = 0
+        for job in jobs_of_teams(session):
+            package = problem.versions[session.runner.edition_of(job)].package
+            session.runner.report(job, draw_report(package, Random(letter)))
+            judged += 1
+        session.expect(Rule.NOBODY_WAITS, judged == 1, f"The newcomer's program made {judged} jobs.")
