@@ -182,6 +182,11 @@ def test_a_claim_steps_over_all_jobs_in_a_language_that_the_runner_lacks():
     assert buffers(queued(10_000, foreign=FOREIGN, lacking=True)) <= MOST_BUFFERS
 
 
+def test_a_claim_steps_over_a_short_queue_in_a_language_that_the_runner_lacks():
+    """With fewer than 100 jobs, the pick asks whether any of them is for the runner."""
+    assert buffers(queued(70, foreign=FOREIGN, lacking=True)) <= MOST_BUFFERS
+
+
 @pytest.mark.exhaustive
 def test_a_claim_does_not_read_the_waiting_jobs_of_each_event():
     runner = queued(10_000, foreign="bench@1")

@@ -106,14 +106,19 @@ BEGIN
         EXIT WHEN picked.id IS NOT NULL OR due.priority IS NULL;
 
         -- Go on to the next priority if this one has only a few jobs, and none for this runner.
+        -- The conditions read other tables, so ask them only if the jobs are few, and once for equal jobs.
         EXIT WHEN (
-            SELECT count(*) = 100
-                OR bool_or(judge_may_serve(runner, l) AND judge_may_take(runner, l, c.head_needs))
-            FROM (
+            WITH waiting AS (
                 SELECT o.lane_id, o.head_needs FROM judging_thread o
                 WHERE o.claimable AND o.head_priority = due.priority
-                ORDER BY o.head_place, o.head LIMIT 100) c
-            JOIN judging_lane l ON l.id = c.lane_id);
+                ORDER BY o.head_place, o.head LIMIT 100)
+            SELECT CASE
+                WHEN (SELECT count(*) FROM waiting) = 100 THEN true
+                ELSE EXISTS (
+                    SELECT FROM (SELECT DISTINCT w.lane_id, w.head_needs FROM waiting w) c, LATERAL (
+                        SELECT n.* FROM judging_lane n
+                        WHERE n.id = c.lane_id AND judge_may_serve(runner, n) OFFSET 0) l
+                    WHERE judge_may_take(runner, l, c.head_needs)) END);
         passed_priority := due.priority;
     END LOOP;
 
