@@ -139,6 +139,20 @@ def break_machine(reader, terminal, page, runner):
     expect(page.get_by_text("1 alert")).to_have_count(0)
 
 
+def join_reserved_pool(reader, page):
+    open_page(reader, page, "Runners")
+    with page.expect_navigation():
+        page.locator("#result_list").get_by_role("link", name=reader.label("hall-2")).click()
+
+    dialog = reader.open_dialog(page, "Retag")
+    reader.field(dialog, "default", exact=True).uncheck()
+    reader.field(dialog, "hall", exact=True).check()
+    with page.expect_navigation():
+        reader.press(dialog, "Retag this runner")
+    # In another pool it would give no opinion, and the wait for the alert would not say why.
+    expect(page.get_by_text("hall-2 serves hall now.").first).to_be_visible()
+
+
 def catch_disagreement(reader, terminal, page, runner):
     terminal.run(reader.code("sh"))
     runner.wait_for("Runtime error")
@@ -150,6 +164,7 @@ def catch_disagreement(reader, terminal, page, runner):
     dialog.get_by_label("I have compared the fingerprint").check()
     with page.expect_navigation():
         dialog.get_by_role("button", name="Approve this runner").click()
+    join_reserved_pool(reader, page)
 
     until(lambda: "hall-1 and hall-2 disagree" in page.request.get("/api/v1/alerts").text(), 300, pause=2)
     open_page(reader, page, "Health")
@@ -194,5 +209,4 @@ def test_a_new_operator_approves_retags_reaps_and_revokes(terminal, open_window,
     revoke_key(reader, page)
 
     assert runner.process.wait(120) == EXIT_REVOKED
-    # test_watch_a_hall.py takes the steps from here on.
-    assert reader.steps_left[0] == ("picture", "forecast")
+    assert reader.steps_left == []
