@@ -62,27 +62,40 @@ class StatementPdfForm(ActionForm):
     def clean(self) -> dict[str, Any]:
         cleaned_data: dict[str, Any] = super().clean() or {}
         if handout := cleaned_data.get("handout"):
+            language = cleaned_data.get("language", "")
             try:
-                cleaned_data["zip"] = _as_zip(handout, cleaned_data.get("language", ""))
+                cleaned_data["zip"] = _as_zip(handout, language)
                 has_statement = packages.check_handout(cleaned_data["zip"])
             except PackageRefused as refusal:
-                raise forms.ValidationError({"pdf": refusal.detail}) from refusal
+                said = refusal.detail
+                if not _is_zip(handout):
+                    # The director knows the file only by its own name.
+                    said = said.replace(_name_in_zip(language), handout.name)
+                raise forms.ValidationError({"pdf": said}) from refusal
             has_pdf = self.obj.statement_pdfs.filter(language="").exists()
             if has_statement and has_pdf and not cleaned_data.get("remove"):
                 self.add_error("remove", "The uploaded PDF would hide this statement.")
         return cleaned_data
 
 
+def _is_zip(upload: Any) -> bool:
+    return bool(upload.name.lower().endswith(".zip"))
+
+
+def _name_in_zip(language: str) -> str:
+    return f"problem.{language or 'en'}.md"
+
+
 def _as_zip(upload: Any, language: str) -> IO[bytes]:
     """Raises PackageRefused."""
-    if upload.name.lower().endswith(".zip"):
+    if _is_zip(upload):
         if language:
             raise PackageRefused("A ZIP names its languages, as in problem.de.md. Leave Language empty.")
         return upload.file
     content = io.BytesIO()
     with zipfile.ZipFile(content, "w") as archive:
         # One byte too many is enough to be refused.
-        archive.writestr(f"problem.{language or 'en'}.md", upload.read((MAX_FILE_MB << 20) + 1))
+        archive.writestr(_name_in_zip(language), upload.read((MAX_FILE_MB << 20) + 1))
     return content
 
 

@@ -55,10 +55,18 @@ def test_teams_download_what_the_statements_zip_has(course, files):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
 def test_one_markdown_file_is_a_statement(course, encoding):
     course.act("upload_pdf", pdf=SimpleUploadedFile("README.MD", "Zähle *alle*.\r\n".encode(encoding)))
     assert "Zähle alle" in words(course.team.get(PAGE))
+
+
+def test_a_markdown_file_that_is_not_unicode_is_refused_by_its_name(course):
+    answer = course.act("upload_pdf", pdf=SimpleUploadedFile("README.MD", "Zähle *alle*.".encode("cp1252")))
+
+    assert "README.MD" in words(answer)
+    assert "UTF-8" in words(answer)
+    assert "alle" not in words(course.team.get(PAGE)).split()
 
 
 @pytest.mark.exhaustive
