@@ -62,7 +62,7 @@ def test_a_jury_solution_with_an_unexpected_verdict_needs_attention(cup, client,
     queue.report(job.row.id, queue.Report(verdict=verdict), token=job.row.token, runner=box.id)
     queue.sweep()
 
-    assert ("Jury solutions of B: 1 of 1 got another verdict" in words(client.get(OVERVIEW))) is (verdict != "Accepted")
+    assert ("B is doubtful. A solution that should be accepted is not" in words(client.get(OVERVIEW))) is (verdict != "Accepted")
 
 
 def test_only_the_machines_of_the_contest_are_shown(cup, client):

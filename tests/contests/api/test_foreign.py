@@ -241,7 +241,8 @@ def test_theirs_and_a_made_up_one_are_one_answer(both, kind):
 
     for door in itertools.chain(*DOORS.values()):
         client = caller(kind, ours)  # anew: what the last door left in the session would be read at this one
-        ask(client, door, made_up | {"own": ours.submission.id})  # what is asked once a session is asked by now
+        # What is asked once a session is asked by now. What is asked once for each contest's name is not.
+        ask(client, door, made_up | {"own": ours.submission.id, "slug": "another-cup"})
 
         of_theirs, queries = ask(client, door, exists | {"own": ours.submission.id})
         of_nothing, others = ask(client, door, made_up | {"own": ours.submission.id})

@@ -54,7 +54,7 @@ def assert_settled_grades(contest, teacher, before):
     for row, old in zip(rows, before[1:], strict=True):
         # What was published as final stays settled.
         is_outdated = "replaced tests" in old[-1] and not Publication.objects.filter(activity=contest).exists()
-        left_out = {"Replaced (10)", "Total"} if is_outdated else set()
+        left_out = [title for title in heading if is_outdated and title.startswith(("Replaced (", "Total"))]
         assert row[:-1] == ["" if title in left_out else cell for title, cell in zip(heading[:-1], old[:-1], strict=True)]
 
 
