@@ -11,7 +11,7 @@ import pytest
 
 from runners.agent.errors import Unavailable
 from runners.agent.rules.language_table import find_language
-from runners.agent.rules.languages import tool_path
+from runners.agent.rules.languages import find_toolchains, tool_path
 from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.sandbox.limits import OPEN_FILES, inherited
 from runners.agent.sandbox.remedies import allow_namespaces
@@ -36,6 +36,8 @@ def languages(*names):
     for language in filter(None, map(find_language, names)):
         if missing := [tool for tool in language.tools if not tool_path(tool, sees=language.sees)]:
             pytest.skip(f"needs {' and '.join(missing)} below /usr: install the system's package for {language.family}")
+        if not find_toolchains([language]).languages:
+            pytest.skip(f"needs {language.family} {language.since} or newer below /usr")
 
 
 def programs(*names, install):
