@@ -61,6 +61,8 @@ def test_export_import_and_export_again_give_the_same(cup, jury, scoring, phase)
         assert again[name] == first[name], name
     assert b"tool.py" not in first["problems.json"] + first["event-feed.ndjson"]
     assert (Activity.objects.get().scoring, StatementPdf.objects.get().language) == (scoring, "de")
+    otters = Participant.objects.get(name="Otters")
+    assert (otters.seat, otters.profile.country, otters.profile.icpc_id) == ("B 12", "NOR", "088")
 
 
 def test_the_ids_of_another_system_are_kept_unless_they_are_invalid(transactional_db):
