@@ -145,7 +145,7 @@ def test_no_program_makes_a_runner_unwell(group, lesson, machine):
     hall = started(sandboxed(machine, "hall-1"), "--cgroup", group.name)
     task = problem(lesson, "B", 256)
     sources = {
-        "import os\nfor _ in range(20): os.fork()": {"Runtime error", "Memory limit exceeded", "Time limit exceeded"},
+        "import os\nwhile True: os.fork()": {"Runtime error", "Memory limit exceeded", "Time limit exceeded"},
         "kept = [b'x' * 10**7 + bytes(n) for n in range(99)]": {"Memory limit exceeded"},
         "import os\nos.kill(os.getpid(), 9)": {"Runtime error"},
         "import os\nos.kill(os.getpid(), 19)": {"Time limit exceeded"},
