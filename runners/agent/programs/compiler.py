@@ -20,7 +20,7 @@ from runners.agent.programs.disk import is_full
 from runners.agent.programs.manifest import Damaged
 from runners.agent.programs.precompiled import NAME, Precompiler, precompilers_for
 from runners.agent.programs.sealed_files import SealedFiles
-from runners.agent.rules.languages import Language, Recipe, Toolchains
+from runners.agent.rules.languages import NEWER_GCC, Language, Recipe, Toolchains
 from runners.agent.sandbox import Box, Cancelled, room
 from runners.agent.sandbox.memfd import Blob, holding
 
@@ -36,7 +36,7 @@ INSTALLED = (
 )
 """One of these changes when a library is installed or updated."""
 
-EDITED_BY_HAND = ("/usr/local/include", "/usr/local/lib/*.a")
+EDITED_BY_HAND = ("/usr/local/include", "/usr/local/lib/*.a", NEWER_GCC)
 
 CLOCK_MACROS = re.compile(rb"__(?:TIME|DATE|TIMESTAMP)__")
 

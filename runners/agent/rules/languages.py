@@ -10,12 +10,15 @@ import shutil
 import subprocess
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
+from fnmatch import fnmatchcase
 from pathlib import Path
 
 from runners.agent.versions import numbers_of
 
 SEARCHED = "/usr/local/bin:/usr/bin:/bin:/usr/local/go/bin"
-SEEN_INSIDE = "/usr/"
+NEWER_GCC = "/opt/gcc*"
+"""The usual place for a GCC that is newer than the system's. Other languages link with it, so every program sees it."""
+SEEN_INSIDE = ("/usr/", NEWER_GCC)
 """Tools that live elsewhere cannot be seen from inside the box, unless their language says so."""
 
 LIBRARIES = " libraries"
@@ -175,4 +178,8 @@ def _printed(command: tuple[str, ...], _changed_at: int) -> str:
 def tool_path(tool: str, searched: str = SEARCHED, sees: tuple[str, ...] = ()) -> str | None:
     """Return where the tool is, if what its links lead to can be seen from inside the box."""
     path = shutil.which(tool, path=searched)
-    return path if path and str(Path(path).resolve()).startswith((SEEN_INSIDE, *sees)) else None
+    if path is None:
+        return None
+    target = str(Path(path).resolve())
+    is_seen = any(fnmatchcase(target, f"{place}*") for place in (*SEEN_INSIDE, *sees))
+    return path if is_seen else None

@@ -4,6 +4,7 @@ import os
 from collections.abc import Sequence
 from pathlib import Path
 
+from runners.agent.rules.languages import NEWER_GCC
 from runners.agent.sandbox import seccomp
 from runners.agent.sandbox.memfd import memfd_create
 from runners.agent.sandbox.process import Passed
@@ -43,7 +44,7 @@ def system_view(sees: Sequence[str], bwrap: str) -> list[str]:
             view += ["--ro-bind", str(path), f"{SYSTEM}{path}"]
     # A link and not mounts: every box copies all mounts, and reads their list several times.
     view += ["--symlink", f"{SYSTEM}/etc", "/etc"]
-    for path in (path for pattern in sees for path in sorted(Path("/").glob(pattern.lstrip("/")))):
+    for path in (path for pattern in (NEWER_GCC, *sees) for path in sorted(Path("/").glob(pattern.lstrip("/")))):
         view += ["--ro-bind", str(path), f"{SYSTEM}{path}"]
     for name in DEVICES:
         view += ["--dev-bind", f"/dev/{name}", f"{SYSTEM}/dev/{name}"]
