@@ -7,8 +7,8 @@ from pathlib import Path
 
 PROJECT = Path(__file__).resolve().parent
 
-if sys.version_info < (3, 11):
-    sys.exit("Assize needs Python 3.11 or newer; this is %d.%d (%s)." % (*sys.version_info[:2], sys.executable))
+if sys.version_info < (3, 15):
+    sys.exit("Assize needs Python 3.15 or newer; this is %d.%d (%s)." % (*sys.version_info[:2], sys.executable))
 if sys.platform != "linux":
     sys.exit("Assize runs on Linux only: use WSL 2 on Windows, and a Linux virtual machine on macOS or another system.")
 

@@ -15,6 +15,7 @@ import re
 import shutil
 import subprocess
 import sys
+import sysconfig
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -130,12 +131,13 @@ def prepare(shop: Workshop) -> None:
 
 
 def _find_packages_folder(shop: Workshop) -> str:
-    """Return the folder of .venv's packages. Return "" if its Python is gone or has no such folder."""
+    """Return the folder of .venv's packages. Return "" unless its Python works, and is of this version."""
     if not os.access(shop.python, os.X_OK):
         return ""
     command = [str(shop.python), "-I", "-c", "import sysconfig; print(sysconfig.get_path('purelib'))"]
     folder = os.fsdecode(subprocess.check_output(command)).strip()
-    return folder if Path(folder).is_dir() else ""
+    is_this_version = Path(folder).parent.name == Path(sysconfig.get_path("stdlib")).name
+    return folder if is_this_version and Path(folder).is_dir() else ""
 
 
 def _has_pin(folder: str, pin: str) -> bool:
@@ -218,7 +220,7 @@ def _require_venv() -> None:
     if missing:
         sys.exit(
             f"This Python ({sys.executable}) lacks its module {' and '.join(missing)}, needed to make .venv.\n"
-            "On Debian and Ubuntu: apt-get install python3-venv. Elsewhere: use a complete Python 3.11 or newer."
+            "On Debian and Ubuntu: apt-get install python3-venv. Elsewhere: use a complete Python 3.15 or newer."
         )
 
 

@@ -50,7 +50,7 @@ def has_site(folder: Path) -> bool:
     home = folder / "postgres"
     try:
         return any(re.fullmatch("pg[0-9]+", path.name) for path in home.iterdir())
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return home.is_symlink() and not home.exists()  # its disk is missing, which starting the database explains
 
 

@@ -77,7 +77,7 @@ class Trouble:
     bold: str
     rest: str
     fix_page: Link
-    address: "StrOrPromise"
+    address: StrOrPromise
     where: Activity | None = None
     red: bool = False
     problem: Assignment | None = None

@@ -7,7 +7,6 @@ So templates need not know of her: they show a runner if the row has one.
 from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import cache
-from typing import TypeVar
 from uuid import UUID
 
 from django.db.models import Exists, OuterRef, Q
@@ -16,7 +15,6 @@ from config.shared.limit import Limit, is_for_single_contests
 from contests.models import Assignment
 from judging.models import Job, LeaseToken, Rejudging, RejudgingItem, Verification
 
-T = TypeVar("T")
 OF_SEVERAL = "Several contests"
 """Stands for the reason of a rejudging that reaches beyond the reader's contests."""
 
@@ -47,7 +45,7 @@ class OperatorSight:
         """Return False for a colleague. She also has no say in the order of the queue."""
         return not is_for_single_contests(self.limit)
 
-    def of_the_site(self, value: T) -> T | None:
+    def of_the_site[T](self, value: T) -> T | None:
         """Return a value that tells of runners, the queue or the library, or None if it is hidden."""
         return value if self.sees_the_site else None
 

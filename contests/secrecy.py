@@ -176,7 +176,7 @@ class OwnSubmissions:
     secrecy: Secrecy
 
     @classmethod
-    def of(cls, team: Participant) -> "OwnSubmissions":
+    def of(cls, team: Participant) -> OwnSubmissions:
         """Return them as they are now. A page has them in `viewer.submissions`."""
         contest = team.activity
         timetable = contest.timetable(team.id)

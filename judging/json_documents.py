@@ -9,13 +9,11 @@ log. So such a half is replaced by U+FFFD, and msgspec reads the text again.
 import json
 import re
 from collections.abc import Callable
-from typing import Any, NoReturn, TypeVar
+from typing import Any, NoReturn
 
 import msgspec
 
 from judging.errors import OpaqueNotAnObject, OpaqueNotJson, OpaqueTooLarge
-
-T = TypeVar("T")
 
 DEPTH = 128
 """The deepest nesting taken. Whoever reads a stored document recurses, so what is kept must be readable anywhere."""
@@ -72,11 +70,11 @@ def without_halves(text: str) -> str:
     return _SURROGATE.sub("\ufffd", escaped)
 
 
-def _read_whole(read: Callable[[str], T], text: str) -> T:
+def _read_whole[T](read: Callable[[str], T], text: str) -> T:
     """Halves are rare, so a text is searched for them only after msgspec has refused it."""
     try:
         return read(text)
-    except (msgspec.DecodeError, UnicodeEncodeError):
+    except msgspec.DecodeError, UnicodeEncodeError:
         return read(without_halves(text))
 
 
@@ -99,7 +97,7 @@ def read_object(text: str) -> dict[str, Any]:
     """Return a stored JSON object, an empty one for anything else: what came from outside is never believed to be there."""
     try:
         found = json.loads(text or "{}")
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return {}
     return found if isinstance(found, dict) else {}
 

@@ -51,7 +51,7 @@ def obtain(package: Package) -> Path:
         with home.with_name(f"{home.name}.lock").open("a") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             if not home.is_dir():
-                _download(package, home)
+                download(package, home)
         if home.lstat().st_uid != os.geteuid():
             raise Unavailable(f"{home} belongs to another user. Remove it.")
     except OSError as error:
@@ -79,7 +79,7 @@ def _writable_folder() -> Path:
     raise Unavailable(f"Cannot keep a download in {' or '.join(map(str, folders()))}.")
 
 
-def _download(package: Package, home: Path) -> None:
+def download(package: Package, home: Path) -> None:
     """Install beside the final name, so that a killed start leaves no half of it there."""
     draft = home.with_name(f"{home.name}.new")
     shutil.rmtree(draft, ignore_errors=True)

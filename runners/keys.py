@@ -56,7 +56,7 @@ def decode_base64(text: str) -> bytes | None:
     """The bytes of strict base64 text, or None when it is not base64."""
     try:
         return base64.b64decode(text.encode("ascii"), validate=True)
-    except (UnicodeEncodeError, binascii.Error):
+    except UnicodeEncodeError, binascii.Error:
         return None
 
 
@@ -67,6 +67,6 @@ def signed(public_key: bytes, nonce: str, signature: str) -> bool:
         return False
     try:
         Ed25519PublicKey.from_public_bytes(public_key).verify(raw, nonce.encode("utf-8", "surrogatepass"))
-    except (InvalidSignature, ValueError):
+    except InvalidSignature, ValueError:
         return False
     return True

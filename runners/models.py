@@ -116,7 +116,7 @@ class Pool(models.Model):
         return self.fallback.name if self.fallback else None
 
     @property
-    def runners(self) -> "models.QuerySet[Runner]":
+    def runners(self) -> models.QuerySet[Runner]:
         """Return the runners and fleets whose tags put them here, in any state."""
         return Runner.objects.filter(serves(self.name))
 

@@ -6,13 +6,12 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 from uuid import uuid4
 
 import httpx
 import psycopg
 
-T = TypeVar("T")
 CHECKOUT = Path(__file__).resolve().parents[2]
 HOST = "judge.example.org"
 TEAMS = 4
@@ -59,7 +58,7 @@ def require(condition: object, failure: str) -> None:
         sys.exit(f"FAILED: {failure}")
 
 
-def wait_for(what: str, find: Callable[[], T | None], *, seconds: int = 400) -> T:
+def wait_for[T](what: str, find: Callable[[], T | None], *, seconds: int = 400) -> T:
     """Return the first true value that `find` returns."""
     deadline = time.monotonic() + seconds
     while not (found := find()):

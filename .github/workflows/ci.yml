@@ -28,7 +28,7 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - name: Install Python, git and the usual compilers
+      - name: Install git and the usual compilers
         run: |
           apt-get update -qq
           apt-get install -y -qq --no-install-recommends \
@@ -38,7 +38,11 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
-      - name: Install micromamba, for the deployment tools and the newest Python
+      - name: Install the server's Python
+        run: |
+          sh config/deploy/install-python.sh
+          echo /opt/assize-python/bin >>"$GITHUB_PATH"
+      - name: Install micromamba, for the deployment tools
         uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

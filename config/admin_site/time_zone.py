@@ -29,5 +29,5 @@ def _zone(name: str) -> tzinfo:
     """Return the zone of this name; UTC for one that is not known."""
     try:
         return ZoneInfo(name)
-    except (ValueError, KeyError, OSError):
+    except ValueError, KeyError, OSError:
         return UTC

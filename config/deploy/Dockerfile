@@ -4,8 +4,7 @@ ARG BASE=debian:bookworm-slim
 FROM $BASE AS python
 RUN apt-get update \
     && apt-get install -y --no-install-recommends ca-certificates python3-venv \
-    && rm -rf /var/lib/apt/lists/* \
-    && python3 -m venv /opt/assize
+    && rm -rf /var/lib/apt/lists/*
 ENV PATH=/opt/assize/bin:/usr/local/bin:/usr/sbin:/usr/bin LANG=C.UTF-8 PYTHONUNBUFFERED=1
 
 FROM python AS runner
@@ -17,12 +16,15 @@ RUN mkdir -p /usr/share/man/man1 \
     && rm -rf /var/lib/apt/lists/*
 COPY requirements-agent.txt /source/
 COPY runners/agent /source/agent
-RUN pip install --no-cache-dir --constraint /source/requirements-agent.txt /source/agent
+RUN python3 -m venv /opt/assize \
+    && pip install --no-cache-dir --constraint /source/requirements-agent.txt /source/agent
 ENTRYPOINT ["assize-runner"]
 
 FROM python AS server
 COPY . /source
-RUN pip install --no-cache-dir --constraint /source/requirements.txt "/source[openid]" \
+RUN sh /source/config/deploy/install-python.sh \
+    && python3.15 -m venv /opt/assize \
+    && pip install --no-cache-dir --constraint /source/requirements.txt "/source[openid]" \
     && useradd --system --uid 990 --home-dir /var/lib/assize assize \
     && install -d -o assize -g assize -m 0700 /var/lib/assize
 USER assize

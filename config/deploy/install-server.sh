@@ -23,9 +23,11 @@ install_program() {
   DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ca-certificates caddy cron postgresql python3-venv wget
   id assize >/dev/null 2>&1 || useradd --system --home-dir /var/lib/assize --shell /usr/sbin/nologin assize
   install -d -o assize -g assize -m 0700 /var/lib/assize /var/backups/assize
+  sh "$deploy/install-python.sh"
   [ ! -e /etc/systemd/system/assize.service ] || systemctl stop assize
-  python3 -m venv /opt/assize-server
-  /opt/assize-server/bin/pip install --quiet --constraint "$deploy/../../requirements.txt" "$deploy/../.."
+  # An environment of another Python cannot be upgraded. One of this Python keeps what the operator added.
+  [ -e /opt/assize-server/bin/pip3.15 ] || PATH=/usr/local/bin:/usr/bin python3.15 -m venv --clear /opt/assize-server
+  /opt/assize-server/bin/pip install --quiet --constraint "$deploy/../../requirements.txt" "$deploy/../..[openid]"
   install "$deploy/assize.sh" /usr/local/bin/assize
 }
 

@@ -210,7 +210,7 @@ def _ended(pid: int) -> bool:
 def _pid_in(file: Path) -> int | None:
     try:
         return int(file.read_text().split("\n", 1)[0])
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
 
 

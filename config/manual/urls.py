@@ -34,7 +34,7 @@ def page(request: HttpRequest, name: str = "index.html") -> HttpResponseBase:
 
     try:
         response = serve(request, name, document_root=str(folder))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         # A name that no file can have: it is too long, or holds a NUL.
         raise Http404 from None
     if file.is_relative_to("_downloads") and file.suffix not in PICTURES:

@@ -29,7 +29,7 @@ class Rank(IntEnum):
     """What an open page asks by itself."""
 
     @classmethod
-    def of(cls, scope: Scope) -> "Rank":
+    def of(cls, scope: Scope) -> Rank:
         if scope["method"] not in ("GET", "HEAD") or scope["path"].startswith(STATIC_PREFIX):
             return cls.NEEDED
         return cls.POLL if POLL_HEADER in scope["headers"] else cls.PAGE

@@ -23,7 +23,7 @@ logger = logging.getLogger("django.server")
 
 
 class DevelopmentServer(WSGIServer):
-    running: ClassVar["DevelopmentServer | None"] = None
+    running: ClassVar[DevelopmentServer | None] = None
 
     def serve_forever(self, poll_interval: float = 0.5) -> None:
         # Django adds this base unless it gets --nothreading.

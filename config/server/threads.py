@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from dataclasses import dataclass, fields
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 
 from django.conf import settings
 from django.db import connections
@@ -14,7 +14,6 @@ from django.utils.module_loading import import_string
 
 from config.server.wsgi_request import CallerGone
 
-T = TypeVar("T")
 logger = logging.getLogger(__name__)
 
 RUNNER_PREFIXES = ("/api/v1/runner/",)
@@ -41,7 +40,7 @@ class Pool(ThreadPoolExecutor):
         super().__init__(size, thread_name_prefix=name)
         self._unfinished: set[Future[Any]] = set()
 
-    def submit(self, fn: Callable[..., T], /, *args: Any, **kwargs: Any) -> Future[T]:
+    def submit[T](self, fn: Callable[..., T], /, *args: Any, **kwargs: Any) -> Future[T]:
         job = super().submit(fn, *args, **kwargs)
         self._unfinished.add(job)
         job.add_done_callback(self._unfinished.discard)
@@ -95,7 +94,7 @@ class Pools:
             getattr(self, pool.name).shutdown(wait=False, cancel_futures=True)
 
 
-async def in_thread(pool: Executor, act: Callable[[], T], *, unless: asyncio.Task[None] | None = None) -> T:
+async def in_thread[T](pool: Executor, act: Callable[[], T], *, unless: asyncio.Task[None] | None = None) -> T:
     """Call `act` in a thread of the pool and return what it returns.
 
     Raises CallerGone when the task `unless`, which watches the caller, ended before a thread was free.
@@ -121,7 +120,7 @@ async def in_thread(pool: Executor, act: Callable[[], T], *, unless: asyncio.Tas
     return job.result()
 
 
-def _and_disconnect(act: Callable[[], T]) -> T:
+def _and_disconnect[T](act: Callable[[], T]) -> T:
     """Give the thread's database connection back after the call: the request may go on in another thread, or end in none."""
     try:
         return act()

@@ -1,7 +1,7 @@
 """What the operators' pages and the login ask about contests, and the answers of a site that has none."""
 
 from collections.abc import Callable, Collection
-from typing import Any, TypeVar
+from typing import Any
 from uuid import UUID
 
 from django.contrib.auth import get_user_model
@@ -12,7 +12,6 @@ from config.shared.hooks import Hook
 from config.shared.limit import Limit
 from config.shared.words import filled
 
-T = TypeVar("T")
 MenuGroup = dict[str, Any]
 """A part of the side bar, in Unfold's terms."""
 
@@ -67,7 +66,7 @@ class Contests:
         """Return the contest or part that a posted form names as its row's place."""
         return []
 
-    def post_as_one_change(self, request: HttpRequest, changed: list[UUID], view: Callable[[], T]) -> T:
+    def post_as_one_change[T](self, request: HttpRequest, changed: list[UUID], view: Callable[[], T]) -> T:
         """Call a view as one change of these contests."""
         return view()
 
@@ -97,7 +96,7 @@ class Contests:
         """Return True if a contest or a part is in this pool, or a reservation needs it."""
         return False
 
-    def change_for_program(self, user: Any, row: Any, change: Callable[[], T], *, confirmed: str) -> T:
+    def change_for_program[T](self, user: Any, row: Any, change: Callable[[], T], *, confirmed: str) -> T:
         """Make an act on a row as one change of its contests. Raises Unconfirmed."""
         return change()
 

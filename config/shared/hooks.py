@@ -5,14 +5,11 @@ The lower code loops over what was added.
 """
 
 from collections.abc import Iterator
-from typing import Generic, TypeVar
 
 from config.shared.apps import load_pages_and_hooks
 
-T = TypeVar("T")
 
-
-class Hook(Generic[T]):
+class Hook[T]:
     """What the installed apps have added, in their order."""
 
     def __init__(self) -> None:
@@ -28,7 +25,7 @@ class Hook(Generic[T]):
         return iter(self._added)
 
 
-class StartupHook(Hook[T]):
+class StartupHook[T](Hook[T]):
     """A hook that lazy apps add to in `startup.py`, so that reading it imports no pages."""
 
     def __iter__(self) -> Iterator[T]:

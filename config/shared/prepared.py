@@ -5,14 +5,12 @@ Nothing that the database answers is kept, so no result is stale.
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from functools import lru_cache
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from django.db import DEFAULT_DB_ALIAS
 from django.db.models import Expression, Field, Lookup, Model, QuerySet
 
 from config.shared.database import prepared_cursor
-
-Row = TypeVar("Row")
 
 MOST_VARIANTS = 256
 """A query keeps its SQL for so many combinations of keyword arguments."""
@@ -92,7 +90,7 @@ class _Statement:
         return instance
 
 
-class prepared(Generic[Row]):  # noqa: N801 - a decorator, like `property`
+class prepared[Row]:  # noqa: N801 - a decorator, like `property`
     """Decorate a function that returns a queryset. A call then returns the list of its models, or of its `values_list` tuples.
 
     The function gets a `Parameter` for each positional argument. Pass ids, not models. Keyword arguments reach it as they are,

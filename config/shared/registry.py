@@ -108,13 +108,13 @@ class Companion(Protocol):
 
 COMPANIONS = Hook[Companion]()
 
-EXPLANATIONS: "Hook[Callable[[Exception], Refusal | None]]" = Hook()
+EXPLANATIONS: Hook[Callable[[Exception], Refusal | None]] = Hook()
 """Each gets the unexpected error of a page, and returns a refusal if it knows the cause."""
 
 WARM_UP = Hook[Callable[[], object]]()
 """Functions that fill the memory of a new server process before it serves readers."""
 
-METRICS: "Hook[Collector]" = Hook()
+METRICS: Hook[Collector] = Hook()
 """Further figures for /metrics."""
 
 SERVICES = Hook[Callable[[Any], Callable[..., Awaitable[bool]]]]()

@@ -24,7 +24,7 @@ def is_needless(job: str) -> bool:
     try:
         with limited(ANSWER_SECONDS), one_read():
             return test is not None and test()
-    except (StorageBusy, StorageUnavailable):
+    except StorageBusy, StorageUnavailable:
         return False  # the job then reports that, and `reap` tells the receivers
 
 

@@ -20,7 +20,7 @@ class Listener:
     """0 if the site has no HTTPS of its own."""
 
     @classmethod
-    def on_free_port(cls) -> "Listener":
+    def on_free_port(cls) -> Listener:
         """Return an address that only this machine reaches."""
         with socket.create_server((LOOPBACK, 0)) as probe:
             return cls(LOOPBACK, probe.getsockname()[1])

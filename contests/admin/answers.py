@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Collection
 from contextlib import suppress
-from typing import Any, TypeVar
+from typing import Any
 from uuid import UUID
 
 from django import forms
@@ -27,8 +27,6 @@ from contests.site.confinement import enter
 from contests.site.wording import worded
 from contests.visibility import JURY, limit_of, permissions_as_colleague
 from judging.models import Submission
-
-T = TypeVar("T")
 
 
 class WithContests(Contests):
@@ -81,7 +79,7 @@ class WithContests(Contests):
                 rows += model._default_manager.filter(id=forms.UUIDField().clean(request.POST.get(name)))
         return rows
 
-    def post_as_one_change(self, request: HttpRequest, changed: list[UUID], view: Callable[[], T]) -> T:
+    def post_as_one_change[T](self, request: HttpRequest, changed: list[UUID], view: Callable[[], T]) -> T:
         return one_path.post_as_one_change(request, changed, view)
 
     def preview(self, request: HttpRequest, changed: list[UUID], change: Callable[[], object]) -> None:
@@ -107,7 +105,7 @@ class WithContests(Contests):
     def names_pool(self, pool: str) -> bool:
         return usage.is_named_by_contests(pool)
 
-    def change_for_program(self, user: Any, row: Any, change: Callable[[], T], *, confirmed: str) -> T:
+    def change_for_program[T](self, user: Any, row: Any, change: Callable[[], T], *, confirmed: str) -> T:
         try:
             return make_change(self.changed_by(row), change, confirmed=confirmed)
         except EffectsUnconfirmed as question:

@@ -8,7 +8,6 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from typing import TypeVar
 from uuid import UUID
 
 from django.db import transaction
@@ -21,7 +20,6 @@ from contests.situations.setup import read_setup
 from judging.errors import Refusal, StorageBusy
 from judging.transactions import joint_transaction, one_read
 
-T = TypeVar("T")
 MOST_ATTEMPTS = 5
 """Each further one means that another request changed the contest, or a team sent something, meanwhile."""
 
@@ -58,7 +56,7 @@ def current_attempt() -> Attempt:
     return _attempt.get() or Attempt(can_ask=False)
 
 
-def make_change(contests: Collection[UUID], change: Callable[[], T], *, confirmed: str | None = None) -> T:
+def make_change[T](contests: Collection[UUID], change: Callable[[], T], *, confirmed: str | None = None) -> T:
     """Save a change in one transaction, and return its result. Inside another change it is a part of that.
 
     `confirmed` is the mark of the effects that the sender has read, or empty. With None nothing is asked,
@@ -114,7 +112,7 @@ def _turn(contests: Collection[UUID], attempt: Attempt) -> Iterator[None]:
         _attempt.reset(token)
 
 
-def _try(contests: Collection[UUID], change: Callable[[], T], attempt: Attempt) -> tuple[T, list[Trial]]:
+def _try[T](contests: Collection[UUID], change: Callable[[], T], attempt: Attempt) -> tuple[T, list[Trial]]:
     """Make the change, and return its result with the trials of the contests in which it can have effects."""
     newest_record = write_records()
     setups = list(filter(None, map(read_setup, sorted(contests))))

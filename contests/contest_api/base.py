@@ -2,7 +2,7 @@
 
 from functools import cached_property
 from http import HTTPStatus
-from typing import Any, TypeVar
+from typing import Any
 
 import msgspec
 from django.http import HttpRequest, HttpResponse
@@ -26,7 +26,6 @@ from judging.errors import MalformedRequest, NotAllowed, ServerMaintenance
 from judging.models import ApiToken, Maintenance
 from judging.text import storable
 
-T = TypeVar("T")
 PREFIXES = ("/api/ccs/", "/api/contests")
 MAX_BODY_BYTES = 64 * 1024
 
@@ -104,7 +103,7 @@ class ContestApiView(ApiViewSet):
         return response
 
 
-def read_json(request: Request, kind: type[T], *, most_bytes: int = MAX_BODY_BYTES) -> T:
+def read_json[T](request: Request, kind: type[T], *, most_bytes: int = MAX_BODY_BYTES) -> T:
     """Return the body as this type. Raises MalformedRequest, PayloadTooLarge."""
     try:
         return msgspec.json.decode(body_of(request, most_bytes=most_bytes).decode("utf-8-sig"), type=kind)

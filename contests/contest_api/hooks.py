@@ -27,7 +27,7 @@ def _sender(request: HttpRequest) -> tuple[str, int] | None:
     """Return the team or tool of basic credentials. The view tells what is wrong with others."""
     try:
         login = login_of(request)
-    except (RateLimited, Unauthenticated):
+    except RateLimited, Unauthenticated:
         return None
     if isinstance(login, User):
         return f"user:{login.pk}", max_body_bytes()

@@ -148,14 +148,14 @@ class Activity(models.Model):
         return options is not None and bool(options.networks or options.one_computer)
 
     @property
-    def original(self) -> "Activity | None":
+    def original(self) -> Activity | None:
         """Return the contest that this one is the copy for practice of."""
         # The priority spares all other contests a query.
         if self.priority != Priority.PRACTICE or not hasattr(self, "copy_for_practice"):
             return None
         return self.copy_for_practice.original
 
-    def parts_in_original(self) -> "dict[UUID, Round | None]":
+    def parts_in_original(self) -> dict[UUID, Round | None]:
         """Return by lane where the original has each problem of this copy. None for one that it no longer has."""
         problems = Assignment.objects.filter(round__activity=self)
         parts: dict[UUID, Round | None] = {}
@@ -164,7 +164,7 @@ class Activity(models.Model):
             parts[problem.lane_id] = link.original.round if link else None
         return parts
 
-    def interruption_at(self, at: datetime) -> "Interruption | None":
+    def interruption_at(self, at: datetime) -> Interruption | None:
         """Return the interruption that stops the contest's clock at this moment; None while the clock runs."""
         return self.interruptions.filter(starts_at__lte=at, ends_at__gt=at).first()
 

@@ -3,7 +3,6 @@
 import hashlib
 import re
 from collections.abc import Iterable, Sequence
-from typing import TypeVar
 from uuid import UUID
 
 from django.db import models
@@ -17,8 +16,6 @@ SHORT_ID = 21
 """The length that leaves room for an award's prefix."""
 MAIN_GROUP_ID = "ranked-teams"
 """The id of the computed group of all teams that are not guests."""
-
-Key = TypeVar("Key")
 
 
 class AssignmentProfile(models.Model):
@@ -95,7 +92,7 @@ def _by_name(contest: Activity, kind: str, names: Iterable[str]) -> dict[str, st
     return _distinct([(name, imported.get(name), f"{slugify(name)[:14]}-{_digest(name)[:6]}") for name in sorted(set(names))])
 
 
-def _distinct(rows: Sequence[tuple[Key, str | None, str]]) -> dict[Key, str]:
+def _distinct[Key](rows: Sequence[tuple[Key, str | None, str]]) -> dict[Key, str]:
     """Give each key the first that is valid and free of its imported id, its derived id and its digest."""
     found: dict[Key, str] = {}
     taken = {MAIN_GROUP_ID}

@@ -1,7 +1,6 @@
 """Find the versions that judge alike: they have the same package, or an edit changed only what teams read."""
 
 from collections.abc import Iterable, Mapping
-from typing import TypeVar
 from uuid import UUID
 
 from django.db.models import Case, TextField, When
@@ -11,8 +10,6 @@ from contests.models import ContestSubmission, SubmissionKind
 from contests.models.submissions import ContestSubmissionQuerySet
 from contests.problems.earlier_limits import judged_otherwise
 from judging.models import Lane, ProblemVersion, present_versions
-
-Key = TypeVar("Key")
 
 JUDGING_KEY = Case(
     When(image=None, then=Coalesce("origin__judges_like", "package__sha256")),
@@ -53,7 +50,7 @@ def outdated_among(submissions: Iterable[ContestSubmission], present: Mapping[UU
     return with_other_tests(pairs) | judged_otherwise(judged, present)
 
 
-def with_other_tests(pairs: Mapping[Key, tuple[UUID, UUID]]) -> set[Key]:
+def with_other_tests[Key](pairs: Mapping[Key, tuple[UUID, UUID]]) -> set[Key]:
     """Return the keys whose two versions do not judge alike."""
     differing = {version for then, now in pairs.values() if then != now for version in (then, now)}
     keys = dict(ProblemVersion.objects.filter(id__in=differing).values_list("id", JUDGING_KEY)) if differing else {}

@@ -119,7 +119,7 @@ class Ranking(Sequence[Row]):
         Without a problem: the teams that `scored` at all, that have a `penalty`, and whose merit has `fallen` lately.
         """
 
-    def updated(self, entries: Mapping[str, Entry | None]) -> "Ranking":
+    def updated(self, entries: Mapping[str, Entry | None]) -> Ranking:
         """Return the ranking with these entries in place of their teams' old ones. None takes a team out."""
         removed = [self.entries[team] for team in entries if team in self.entries]
         added = [entry for entry in entries.values() if entry]

@@ -3,15 +3,13 @@
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import accumulate, chain
-from typing import Any, Generic, TypeVar
-
-Item = TypeVar("Item", bound=tuple[Any, ...])
+from typing import Any
 
 CHUNK = 128
 """A chunk begins with so many items, and is split when it has twice as many."""
 
 
-class SortedItems(Generic[Item]):
+class SortedItems[Item: tuple[Any, ...]]:
     """Tuples in ascending order. Equal ones may repeat."""
 
     __slots__ = ("_chunks", "_lasts", "_starts")
@@ -22,7 +20,7 @@ class SortedItems(Generic[Item]):
         self._starts = [0, *accumulate(map(len, self._chunks))]
         """The position of each chunk's first item, and then the length."""
 
-    def changed(self, *, removed: Collection[Item], added: Collection[Item]) -> "SortedItems[Item]":
+    def changed(self, *, removed: Collection[Item], added: Collection[Item]) -> SortedItems[Item]:
         """Return a copy without the `removed` items, which must be in the list, and with the `added` ones."""
         if not removed and not added:
             return self
@@ -81,12 +79,12 @@ class SortedItems(Generic[Item]):
         return self._starts[number] + bisect_left(self._chunks[number], item)
 
 
-def _put(chunk: list[Item], number: int, chunks: list[list[Item]], lasts: list[Item]) -> None:
+def _put[Item: tuple[Any, ...]](chunk: list[Item], number: int, chunks: list[list[Item]], lasts: list[Item]) -> None:
     """Replace the chunk with this number: by none if the new one is empty, and by two if it is too long."""
     pieces = [chunk] if 0 < len(chunk) < 2 * CHUNK else _cut(chunk)
     chunks[number : number + 1] = pieces
     lasts[number : number + 1] = [piece[-1] for piece in pieces]
 
 
-def _cut(items: list[Item]) -> list[list[Item]]:
+def _cut[Item: tuple[Any, ...]](items: list[Item]) -> list[list[Item]]:
     return [items[start : start + CHUNK] for start in range(0, len(items), CHUNK)]

@@ -55,7 +55,7 @@ class StoredSubmission(NamedTuple):
         """Return all that its points follow from."""
         return Judged(self.verdict, self.score, self.max_score, self.by_hand, self.version, self.own_verdict, self.measure)
 
-    def unjudged(self) -> "StoredSubmission":
+    def unjudged(self) -> StoredSubmission:
         """Return it without its verdict and points."""
         return StoredSubmission(self.id, self.team, self.problem, self.created_at, self.late)
 
@@ -86,7 +86,7 @@ class Reading(NamedTuple):
         groups = {lane: version.config.get("groups") for lane, version in versions.items()}
         return cls(tuple(sorted(versions)), groups, scoring is Scoring.SUBTASKS)
 
-    def identified(self, results: Sequence["ReportedSubtasks"]) -> Iterator[StoredSubmission]:
+    def identified(self, results: Sequence[ReportedSubtasks]) -> Iterator[StoredSubmission]:
         """Yield each submission with its subtasks."""
         facts = version_points(result.version for result in results if result.scores)
         for sent, scores, version in results:

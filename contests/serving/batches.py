@@ -3,19 +3,15 @@
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Hashable
 from contextlib import asynccontextmanager
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from config.server.wsgi_request import CallerGone
-
-K = TypeVar("K", bound=Hashable)
-Q = TypeVar("Q")
-A = TypeVar("A")
 
 LONGEST_REST_SECONDS = 0.3
 """An answer should come within half a second. Urgent keys rest half as long: a team's request waits for two of them."""
 
 
-class Answers(NamedTuple, Generic[A]):
+class Answers[A](NamedTuple):
     """An answer to each question, and how much of a processor they took."""
 
     found: list[A]
@@ -49,7 +45,7 @@ class Turns:
                 self._waiting.pop(place)[1].set_result(None)
 
 
-class Batches(Generic[K, Q, A]):
+class Batches[K: Hashable, Q, A]:
     """One call at a time. A call answers only what was asked before it began, so no answer is older than its question."""
 
     def __init__(

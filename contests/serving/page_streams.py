@@ -10,7 +10,7 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext, supp
 from contextvars import Context
 from functools import partial
 from http import HTTPStatus
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.conf import settings
@@ -33,8 +33,6 @@ from judging import notify
 from judging.errors import Refusal
 from judging.models import Submission
 from judging.transactions import one_read
-
-T = TypeVar("T")
 
 MOST_STREAMS = 20_000
 """In one process, and at most half of the files that it may open. Readers without a team can take three quarters of them."""
@@ -246,11 +244,11 @@ class PageStreams:
     def _period(self) -> float:
         return max(self._pace.poll, POLL_SECONDS_A_CONTEST * len(self._contests))
 
-    async def _call(self, act: Callable[[], T]) -> T:
+    async def _call[T](self, act: Callable[[], T]) -> T:
         async with self._turn:
             return await in_thread(self._pools.shared, partial(_reading, act))
 
-    async def _call_apart(self, act: Callable[[], T]) -> T:
+    async def _call_apart[T](self, act: Callable[[], T]) -> T:
         """Run `act` in the place of the update that a page would fetch. Raises ServerBusy."""
         async with self._admission.turn(Rank.POLL):
             return await in_thread(self._pools.pages, partial(_reading, act))

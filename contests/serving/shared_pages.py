@@ -18,7 +18,7 @@ from concurrent.futures import Executor
 from dataclasses import dataclass
 from functools import partial
 from http import HTTPStatus
-from typing import NamedTuple, Self, TypeVar
+from typing import NamedTuple, Self
 
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse, parse_cookie
@@ -33,7 +33,6 @@ from config.shared.pages.blanks import Blank, Pieces
 from config.shared.pages.theme import THEMES
 from contests.serving.batches import Answers, Batches, Turns
 
-T = TypeVar("T")
 Caller = tuple[str, str]
 """A session, and the address of its client."""
 
@@ -234,7 +233,7 @@ class SharedPages:
         kept = self._kept.get(variant)
         return kept.page if kept and time.monotonic() < kept.until else None
 
-    async def _in_thread(self, act: Callable[[], T]) -> tuple[T, float]:
+    async def _in_thread[T](self, act: Callable[[], T]) -> tuple[T, float]:
         return await in_thread(self._pool, partial(contextvars.copy_context().run, _timed, act))
 
 
@@ -243,7 +242,7 @@ def _gone(scope: Scope) -> Callable[[], bool]:
     return scope.get("assize.is_gone", bool)
 
 
-def _timed(act: Callable[[], T]) -> tuple[T, float]:
+def _timed[T](act: Callable[[], T]) -> tuple[T, float]:
     """Return what `act` returns, and how long it took a processor."""
     began = time.thread_time()
     return act(), time.thread_time() - began

@@ -102,7 +102,7 @@ def _within_room(contest: Activity, callers: list[Caller], readers: list[Reader 
         digest = bound.get(UUID(reader.team))
         return reader if is_plainly_in_room(contest, caller.computer, bound_digest=digest) else None
 
-    return list(map(checked, callers, readers))
+    return list(map(checked, callers, readers, strict=True))
 
 
 @prepared

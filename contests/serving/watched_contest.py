@@ -9,7 +9,7 @@ from contextlib import AbstractContextManager, nullcontext, suppress
 from functools import partial
 from itertools import filterfalse
 from operator import methodcaller
-from typing import Any, NamedTuple, TypeVar, cast
+from typing import Any, NamedTuple, cast
 
 from config.server.mass_writing import write_to_all
 from config.server.server_sent import Connection, State, Update, Version
@@ -20,7 +20,6 @@ from contests.site.live.watch import MOST_TEAMS_A_POLL, BoardPageKey, ContestWat
 from judging.errors import Refusal
 
 logger = logging.getLogger(__name__)
-Key = TypeVar("Key")
 
 URGENT_RESTS = 4
 """After a poll for single teams, the next one waits this many times as long as it took."""
@@ -260,5 +259,5 @@ def _fingerprints(page: Version | None) -> dict[str, str]:
     return cast("PageState", page.state).fingerprints if page else {}
 
 
-def _changed(new: Mapping[Key, Version], old: Mapping[Key, Version]) -> set[Key]:
+def _changed[Key](new: Mapping[Key, Version], old: Mapping[Key, Version]) -> set[Key]:
     return {key for key, version in new.items() if key not in old or old[key].identity is not version.identity}

@@ -19,7 +19,7 @@ class ZippedPath:
     path: PurePosixPath
 
     @classmethod
-    def root_of(cls, archive: Archive) -> "ZippedPath":
+    def root_of(cls, archive: Archive) -> ZippedPath:
         named = ((entry.filename.replace("\\", "/"), entry) for entry in archive.entries)
         files = {PurePosixPath(name): entry for name, entry in named if not name.endswith("/")}
         return cls(archive, files, PurePosixPath())
@@ -28,13 +28,13 @@ class ZippedPath:
     def name(self) -> str:
         return self.path.name
 
-    def __truediv__(self, name: str) -> "ZippedPath":
+    def __truediv__(self, name: str) -> ZippedPath:
         return replace(self, path=self.path / name)
 
     def is_file(self) -> bool:
         return self.path in self.files
 
-    def iterdir(self) -> Iterator["ZippedPath"]:
+    def iterdir(self) -> Iterator[ZippedPath]:
         depth = len(self.path.parts)
         below = (path for path in self.files if len(path.parts) > depth and path.parts[:depth] == self.path.parts)
         for name in sorted({path.parts[depth] for path in below}):

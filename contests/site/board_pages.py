@@ -24,7 +24,7 @@ HALL_WIDE = 12
 class BoardPage:
     """The part of a scoreboard that an address asks for. `page` holds positions of rows, and `own` is that of the reader's team."""
 
-    page: "Page[int]"
+    page: Page[int]
     search: str
     own: int | None
     query: QueryDict
@@ -40,7 +40,7 @@ class BoardPage:
         return query_for(self.query.get("group"))
 
     @property
-    def links(self) -> "PageLinks":
+    def links(self) -> PageLinks:
         query = self.query.copy()
         for name in ("q", "page"):
             query.pop(name, None)
@@ -73,7 +73,7 @@ class PageLinks:
         return f"{self.query_string}&" if self.query_string else ""
 
     @cached_property
-    def page(self) -> "Page[int]":
+    def page(self) -> Page[int]:
         return Paginator(range(self.total), self.page_size).page(self.number)
 
     @property

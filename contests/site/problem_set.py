@@ -101,6 +101,6 @@ def _can_be_read(versions: Iterable[ProblemVersion]) -> bool:
         for version in versions:
             if not facts_of(version):
                 statement_of(version)
-    except (OSError, StorageUnavailable):
+    except OSError, StorageUnavailable:
         return False
     return True

@@ -5,7 +5,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from functools import cached_property
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 
 from django.contrib.auth.models import User
 from django.db.models import Exists, OuterRef, QuerySet
@@ -28,8 +28,6 @@ from contests.site.parts import PartState, PartView, most_urgent, part_view
 from contests.site.problem_set import ProblemSet, problem_set_of
 from contests.standings.timetable import Timetable
 from contests.visibility import HELPER, JURY, known_contest, limit_of, may
-
-T = TypeVar("T")
 
 DAY = 24 * 60 * 60
 SOON = timedelta(days=1)
@@ -64,7 +62,7 @@ class Viewer:
         vars(self).update(read)
         return self
 
-    def once(self, read: Callable[[Self], T]) -> T:
+    def once[T](self, read: Callable[[Self], T]) -> T:
         """Return what a function reads for this reader. Several panels of a page can ask, and it runs for the first."""
         kept: dict[object, Any] = vars(self).setdefault("_read", {})
         if read not in kept:

@@ -28,7 +28,7 @@ class Score(NamedTuple):
         """Return True for a bonus or for negative points, which an own judge can give."""
         return self.within_range() != self
 
-    def within_range(self) -> "Score":
+    def within_range(self) -> Score:
         highest = self.points if self.possible is None else self.possible
         return self._replace(points=max(0, min(self.points, highest)))
 

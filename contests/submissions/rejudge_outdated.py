@@ -99,7 +99,7 @@ def _try_again(assignment: Assignment) -> bool:
     try:
         with suppress(PackageUnfit, NothingPromised):
             trials.begin_missing(assignment, by="system")
-    except (VerificationBusy, StorageUnavailable):
+    except VerificationBusy, StorageUnavailable:
         return False
     return True
 

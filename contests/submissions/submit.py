@@ -71,7 +71,7 @@ def _unless_repeat(participant: Participant, contest: Activity, key: str | None)
     """Let the retry of an accepted submission pass this block's refusals."""
     try:
         yield
-    except (ActivityClosed, Disqualified, RateLimited, SubmissionLimit):
+    except ActivityClosed, Disqualified, RateLimited, SubmissionLimit:
         # Asked last: what fills a limit may be its own twin, accepted a moment ago.
         if not is_repeat(participant, contest, key):
             raise

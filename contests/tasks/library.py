@@ -4,14 +4,12 @@ import json
 from collections.abc import Coroutine, Iterator
 from contextlib import contextmanager
 from functools import cache
-from typing import Any, LiteralString, TypeVar
+from typing import Any, LiteralString
 
 from django.db import connection
 from procrastinate import App
 from procrastinate.contrib.django.django_connector import DjangoConnector
 from procrastinate.exceptions import ConnectorException
-
-T = TypeVar("T")
 
 
 class BlockingConnector(DjangoConnector):
@@ -49,7 +47,7 @@ def django_errors() -> Iterator[None]:
             raise error.__cause__ or error from None
 
 
-def result_of(call: Coroutine[Any, Any, T]) -> T:
+def result_of[T](call: Coroutine[Any, Any, T]) -> T:
     """Run a coroutine of the library. With our connector it never suspends."""
     with django_errors():
         try:

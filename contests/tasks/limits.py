@@ -12,15 +12,12 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import Any, NoReturn, ParamSpec, TypeVar
+from typing import Any, NoReturn
 
 from django.db import connection
 
 from contests.tasks import processes
 from judging.errors import Unprocessable
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 MEGABYTE = 1024 * 1024
 LOOK_SECONDS = 0.05
@@ -48,7 +45,7 @@ PDF_READING = Limits(megabytes=1024, processor_seconds=10, clock_seconds=120)
 """Shorter, because a request waits for it."""
 
 
-def limited(function: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T:
+def limited[**P, T](function: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T:
     """Return what the function returns, and raise what it raises. Raises LimitExceeded too.
 
     Only files and committed rows outlast its process. It has its own database connection, so it sees no open transaction of the caller.
@@ -56,7 +53,7 @@ def limited(function: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T
     return within(PARSING, partial(function, *args, **kwargs))
 
 
-def within(limits: Limits, function: Callable[[], T]) -> T:
+def within[T](limits: Limits, function: Callable[[], T]) -> T:
     """Do what `limited` does, with other limits."""
     # One kill may have been meant for the whole worker, or the memory may have been another program's.
     for _ in range(2):

@@ -74,7 +74,7 @@ async def _post(url: httpx.URL, headers: dict[str, str], body: str) -> httpx.Res
     for address in others:
         try:
             return await _post_to(address, url, headers, body)
-        except (httpx.ConnectError, httpx.ConnectTimeout):
+        except httpx.ConnectError, httpx.ConnectTimeout:
             continue
     return await _post_to(last, url, headers, body)
 

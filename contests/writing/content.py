@@ -71,7 +71,7 @@ class TestFile:
         return f"{self.sha256} {self.size} {self.name}"
 
     @classmethod
-    def parse(cls, value: str) -> "TestFile | None":
+    def parse(cls, value: str) -> TestFile | None:
         """Return the file that a field names; None for any other text."""
         found = re.fullmatch(r"([0-9a-f]{64}) ([0-9]{1,12}) (.{1,255})", value)
         return cls(found[1], int(found[2]), found[3]) if found else None

@@ -107,7 +107,7 @@ def _write_title(path: Path, title: str) -> None:
     try:
         text = path.read_bytes().decode()
         top = yaml.compose(text, Loader=ShallowLoader)
-    except (UnicodeDecodeError, yaml.YAMLError):
+    except UnicodeDecodeError, yaml.YAMLError:
         return  # The package's reader is more lenient. The contest shows the new title all the same.
     quoted = json.dumps(title, ensure_ascii=False)
     node = _title_node(top)

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 from datetime import timedelta
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 from uuid import UUID, uuid4
 
 import structlog
@@ -33,7 +33,6 @@ from judging.models import Installation, Problem
 from judging.text import many
 from judging.transactions import one_read, require_database
 
-T = TypeVar("T")
 log = structlog.get_logger()
 SEE = "judging.view_job"
 MOST_OF_A_KIND = 10
@@ -112,7 +111,7 @@ def urls() -> list[Any]:
     ]
 
 
-def _unless_failing(read: Callable[[], T]) -> T | None:
+def _unless_failing[T](read: Callable[[], T]) -> T | None:
     """Return None for a part that cannot be read, so that the alerts still show."""
     try:
         with one_read():

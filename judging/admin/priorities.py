@@ -83,7 +83,7 @@ def move_all(jobs: Sequence[UUID], priority: Priority, *, by: str, reason: str) 
         try:
             queue.prioritise(job, priority, by=by, reason=reason)
             moved += 1
-        except (JobStateWrong, NotFound):
+        except JobStateWrong, NotFound:
             continue
     late = f" {len(jobs) - moved} skipped: already finished." if moved < len(jobs) else ""
     jobs_have = "1 job has" if moved == 1 else f"{moved} jobs have"

@@ -23,7 +23,7 @@ def shown_output(job: UUID) -> ShownOutput | None:
     try:
         stored = run_outputs.of_job(job)
         output = msgspec.json.decode(stored, type=Output) if stored else Output([])
-    except (StorageUnavailable, msgspec.MsgspecError):
+    except StorageUnavailable, msgspec.MsgspecError:
         return ShownOutput("It cannot be read now.")
     results = output.results
     if output.error and not results:

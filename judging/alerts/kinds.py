@@ -128,7 +128,7 @@ class Alert:
     stops_contest: bool = False
     filter: str = ""
     row: str = ""
-    address: "StrOrPromise" = ""
+    address: StrOrPromise = ""
 
     scope: Scope = Scope()
 
@@ -138,7 +138,7 @@ class Alert:
     delays: str = ""
     """The end of the cause that names the delayed contests. A contest's page leaves it out."""
 
-    reword: Callable[["Alert", list[UUID]], "Alert"] | None = field(default=None, compare=False)
+    reword: Callable[[Alert, list[UUID]], Alert] | None = field(default=None, compare=False)
     """Set if the words name a wait, which differs between events. `for_lanes` calls it."""
 
     concerns: frozenset[UUID | str] = frozenset()
@@ -155,7 +155,7 @@ class Alert:
     """The server that found it, if other servers cannot see the fault."""
 
     button: str = ""
-    dialog: "StrOrPromise" = ""
+    dialog: StrOrPromise = ""
     permission: str = ""
     """The button opens this dialog, for accounts that have the permission."""
 
@@ -175,12 +175,12 @@ class Alert:
     def fix_page(self) -> Link:
         return self.page or self.kind.fix_page
 
-    def for_lanes(self, lanes: Collection[UUID]) -> "Alert":
+    def for_lanes(self, lanes: Collection[UUID]) -> Alert:
         """Return this alert with the wait of one event's lanes in place of the longest wait."""
         concerned = [lane for lane in lanes if lane in self.concerns]
         return self.reword(self, concerned) if self.reword and concerned else self
 
-    def with_offer(self, offer: Offer, sentence: str) -> "Alert":
+    def with_offer(self, offer: Offer, sentence: str) -> Alert:
         """Return this alert with a sentence and a button that offer another pool's runners."""
         return replace(
             self,

@@ -3,9 +3,6 @@
 import threading
 import time
 from collections.abc import Callable
-from typing import Generic, TypeVar
-
-T = TypeVar("T")
 
 CHEAP_SECONDS = 0.25
 """A person who opens a page gets a new answer if it takes no longer than this."""
@@ -14,7 +11,7 @@ KEPT_FOR = 40
 SHORTEST_SECONDS, LONGEST_SECONDS = 1.0, 20.0
 
 
-class Recent(Generic[T]):
+class Recent[T]:
     """Keeps a function's last answer in this process.
 
     Django's cache would copy the answer for each reader, which is slow too.

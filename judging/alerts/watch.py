@@ -111,7 +111,7 @@ def show_life() -> None:
         # A frozen database would keep this thread waiting for as long as it is frozen.
         with limited(ANSWER_SECONDS):
             note_server()
-    except (StorageBusy, StorageUnavailable):
+    except StorageBusy, StorageUnavailable:
         lost_database.tell_if_lasting()
         raise
     # The write above needs no new page, so it also succeeds in a full database.

@@ -106,7 +106,7 @@ class Cursors(CursorPagination):
     def paginate_queryset(self, queryset: Any, request: Request, view: Any = None) -> Any:
         try:
             return super().paginate_queryset(queryset, request, view)
-        except (exceptions.NotFound, ValidationError, ValueError):
+        except exceptions.NotFound, ValidationError, ValueError:
             raise MalformedRequest(errors={"cursor": ["Take it from `next` or `previous`."]}) from None
 
 

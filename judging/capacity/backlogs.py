@@ -163,7 +163,7 @@ class Estimate:
     least_wait: int = 0
     unaided: float = 0
 
-    def for_turn(self, turn: Turn) -> "Estimate":
+    def for_turn(self, turn: Turn) -> Estimate:
         """Return the estimate for a new job of one event."""
         own = self.shares.get(turn, Share())
         ahead, waited = own.jobs + self._runs_before(turn), own.waited

@@ -86,7 +86,7 @@ class RunnerGroup:
         """Return those of the runners' pools that are not paused."""
         return frozenset(self.sample.open_pools)
 
-    def with_room(self, least_mib: int) -> "RunnerGroup":
+    def with_room(self, least_mib: int) -> RunnerGroup:
         """Leave out the runners that have declared less memory."""
         if not least_mib:
             return self

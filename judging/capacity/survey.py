@@ -4,7 +4,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import cached_property
-from typing import Any, TypeVar
+from typing import Any
 from uuid import UUID
 
 from django.db.models import QuerySet
@@ -17,8 +17,6 @@ from judging.capacity.coverage import PATIENT_LANES, Covers, ExpectedWork, Sampl
 from judging.models import Incident, Installation, Job, LeaseToken
 from judging.queue.runners.fallbacks import fallback_names
 from runners.models import paused_pools
-
-T = TypeVar("T")
 
 
 @prepared
@@ -36,7 +34,7 @@ class Survey:
     _samples: dict[UUID, Sample] = field(default_factory=dict)
     _answers: dict[object, Any] = field(default_factory=dict)
 
-    def once(self, read: Callable[["Survey"], T]) -> T:
+    def once[T](self, read: Callable[[Survey], T]) -> T:
         """Call `read` only once for this survey.
 
         Modules that import this one cache their facts so.

@@ -7,7 +7,6 @@ from concurrent.futures import Executor
 from contextlib import suppress
 from datetime import datetime
 from http import HTTPStatus
-from typing import TypeVar
 
 import msgspec
 import structlog
@@ -23,7 +22,6 @@ from judging.notify import Hub
 from runners import channel_keys
 from runners.channel_keys import Caller
 
-T = TypeVar("T")
 Scope = Message
 PATH = re.compile(r"/v0/runners/([0-9A-Za-z_-]{1,64})/channel")
 log = structlog.get_logger()
@@ -72,7 +70,7 @@ async def _served(connection: Connection, send: Send) -> None:
         return
 
 
-async def _in_thread(pool: Executor, act: Callable[[], T]) -> T:
+async def _in_thread[T](pool: Executor, act: Callable[[], T]) -> T:
     """Ask the database about no connection in particular. Raises StorageUnavailable when it is away."""
 
     def run() -> T:

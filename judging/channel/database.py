@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Callable
 from concurrent.futures import Executor, Future
 from dataclasses import dataclass
-from typing import IO, TypeVar
+from typing import IO
 from uuid import UUID
 
 import structlog
@@ -27,7 +27,6 @@ from runners import channel_keys
 from runners.channel_keys import Caller, Standing
 from runners.models import Runner
 
-T = TypeVar("T")
 log = structlog.get_logger()
 
 
@@ -67,7 +66,7 @@ class Database:
         self._again = again
         self.registry = registry
 
-    async def ask(self, act: Callable[[Standing], T]) -> T:
+    async def ask[T](self, act: Callable[[Standing], T]) -> T:
         """Do this in a thread, told how the key stands."""
         return await asyncio.wrap_future(self._pool.submit(self._run, act))
 
@@ -90,7 +89,7 @@ class Database:
             asked.add_done_callback(self._take_back)
             raise
 
-    def _run(self, act: Callable[[Standing], T]) -> T:
+    def _run[T](self, act: Callable[[Standing], T]) -> T:
         try:
             with limited(settings.DATABASE_CALL_SECONDS):
                 return act(self._standing())

@@ -154,7 +154,7 @@ def read(text: str) -> Said | None:
         return _said.decode(text)
     except msgspec.ValidationError:
         return None
-    except (msgspec.DecodeError, UnicodeEncodeError, RecursionError):
+    except msgspec.DecodeError, UnicodeEncodeError, RecursionError:
         return _repaired(text)
 
 
@@ -165,7 +165,7 @@ def read_file(file: IO[bytes]) -> Said | None:
             return _said.decode(content)
         except msgspec.ValidationError:
             return None
-        except (msgspec.DecodeError, RecursionError):
+        except msgspec.DecodeError, RecursionError:
             return _repaired(content[:].decode())
 
 
@@ -179,7 +179,7 @@ def _repaired(text: str) -> Said | None:
         return None
     try:
         return _said.decode(mended)
-    except (msgspec.DecodeError, RecursionError):
+    except msgspec.DecodeError, RecursionError:
         return None
 
 

@@ -111,5 +111,5 @@ class Outgoing:
         try:
             async with asyncio.timeout(DEAF_SECONDS):
                 await self._send({"type": "websocket.send", "text": frame})
-        except (TimeoutError, OSError):
+        except TimeoutError, OSError:
             raise Gone from None

@@ -69,7 +69,7 @@ def pull_of(text: str) -> Pull | None:
         runner, lease, repository = UUID(claims["sub"]), UUID(claims["jti"]), UUID(claims["oci"]["repository"])
         expires = datetime.fromtimestamp(claims["exp"], UTC)
         allowed = "pull" in claims["oci"]["actions"]
-    except (jwt.InvalidTokenError, ValueError, KeyError, TypeError, AttributeError):
+    except jwt.InvalidTokenError, ValueError, KeyError, TypeError, AttributeError:
         return None
     held = Job.objects.filter(token=lease, runner=runner, state=JobState.RUNNING, lease_until__gt=Clock())
     row = held.annotate(now=Clock()).select_related("version__package", "submission").first()
@@ -98,7 +98,7 @@ def push_of(text: str) -> Push | None:
             UUID(claims["problem"]),
             datetime.fromtimestamp(claims["exp"], UTC),
         )
-    except (jwt.InvalidTokenError, ValueError, KeyError, TypeError, AttributeError):
+    except jwt.InvalidTokenError, ValueError, KeyError, TypeError, AttributeError:
         return None
     user = User.objects.filter(id=account, is_active=True, is_staff=True).first()
     row = Problem.objects.annotate(now=Clock()).filter(id=problem, now__lt=expires).first()

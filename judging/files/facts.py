@@ -37,7 +37,7 @@ def read_facts(content: IO[bytes], problem_type: str) -> PackageFacts | None:
         try:
             notes = unpacked(content, root)
             return facts_of_package(KINDS[problem_type].read(root, notes))
-        except (Invalid, ValueError):
+        except Invalid, ValueError:
             return None
 
 

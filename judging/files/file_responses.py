@@ -1,7 +1,6 @@
 """Stored bytes for an operator's eyes: shown as text that cannot act, or saved as a file that no browser opens."""
 
 from dataclasses import dataclass
-from typing import TypeVar
 from urllib.parse import quote
 
 from django.http import FileResponse, HttpResponse
@@ -14,7 +13,6 @@ from judging.files.uploads import OCTETS
 from judging.models import StoredFile
 
 MOST_SHOWN = 256 * 1024
-R = TypeVar("R", bound=HttpResponseBase)
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,7 +48,7 @@ def saved_text(text: str, *, name: str) -> HttpResponse:
     return _saved(HttpResponse(text.encode(errors="replace"), content_type=OCTETS), name)
 
 
-def _saved(response: R, name: str) -> R:
+def _saved[R: HttpResponseBase](response: R, name: str) -> R:
     response.headers["Content-Disposition"] = f"attachment; filename*=UTF-8''{quote(name, safe='')}"
     response.headers["Content-Security-Policy"] = "sandbox; default-src 'none'"
     response.headers["X-Content-Type-Options"] = "nosniff"

@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from functools import partial
 from time import monotonic
-from typing import IO, NamedTuple, TypeVar
+from typing import IO, NamedTuple
 
 from django.conf import settings
 from django.core.files.base import ContentFile
@@ -26,8 +26,6 @@ from judging.errors import StorageBusy, StorageUnavailable
 from judging.files.blobs import LOCK, lock_keys, open_file, overwrite, start_of, storage
 from judging.models import StorageMarker, StoredFile
 from judging.transactions import let_go, one_read, one_transaction, side_write
-
-T = TypeVar("T")
 
 FOLDER = "incoming"
 """The folder of drafts in the storage."""
@@ -173,7 +171,7 @@ def mark_restored(*, replaced_id: str) -> None:
             _set_id(found or site.marker or replaced_id or site.first_id, math.inf)
 
 
-def in_time(work: Callable[[], T], until: float) -> T:
+def in_time[T](work: Callable[[], T], until: float) -> T:
     """Wait for the storage no longer than until this value of `monotonic`. `work` must not use the database. Raises TimeoutError."""
     if until == math.inf:
         return work()

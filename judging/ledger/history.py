@@ -56,7 +56,7 @@ def _follow(row: JobRow | None, record: Told) -> JobRow | None:
     """The row this record leaves behind, or None when it cannot be known (an unknown type, a baseline, a gap)."""
     try:
         return format_1.apply(row, Move(RecordType(record.type), record.job, record.at, record.data, record.n))
-    except (Illegal, ValueError, KeyError, TypeError):
+    except Illegal, ValueError, KeyError, TypeError:
         return None
 
 

@@ -48,7 +48,7 @@ def document(stored: str) -> Document | None:
         return None
     try:
         text = json.dumps(json.loads(stored), indent=2, ensure_ascii=False)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         text = stored
     return replace(as_written(text), size=len(stored))
 

@@ -28,7 +28,7 @@ class AlertFacts:
     extent: Extent = Extent.WHOLE
     row: str = ""
 
-    def is_about_same_work(self, other: "AlertFacts") -> bool:
+    def is_about_same_work(self, other: AlertFacts) -> bool:
         """Return True if the two alerts differ at most in their extent."""
         is_alike = self.kind == other.kind and self.subject == other.subject
         return is_alike and self.contest == other.contest and self.pools == other.pools

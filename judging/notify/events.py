@@ -136,7 +136,7 @@ def events_in(payload: str, *, origin: str) -> list[Event]:
     try:
         sender, items = json.loads(payload)
         return [] if origin and sender == origin else [_read(item) for item in items]
-    except (ValueError, TypeError, IndexError):
+    except ValueError, TypeError, IndexError:
         return [Everyone()]
 
 

@@ -9,7 +9,6 @@ or leaves without polling, `take` wakes the next.
 
 from collections import OrderedDict
 from collections.abc import Hashable, Iterable
-from typing import Generic, TypeVar
 from uuid import UUID
 
 from judging.notify.events import Fits, Topic, Work, topics_of
@@ -17,10 +16,8 @@ from judging.notify.events import Fits, Topic, Work, topics_of
 # Past this many remembered topics all are forgotten; a waiter then polls once too often, never once too seldom.
 REMEMBERED = 4096
 
-W = TypeVar("W", bound=Hashable)
 
-
-class Index(Generic[W]):
+class Index[W: Hashable]:
     """Waiters by topic and abilities, in the order in which they were added. Used from one thread; `heard` may be read from any."""
 
     def __init__(self) -> None:

@@ -2,7 +2,6 @@
 
 from collections import deque
 from collections.abc import Callable, Iterator, Mapping
-from typing import TypeVar
 from uuid import UUID
 
 from django.db.models import QuerySet
@@ -11,14 +10,13 @@ from judging.models import Submission
 from judging.queue.lock import LockedThread, lock_free_threads, lock_thread, write_all
 from judging.transactions import one_read, one_transaction
 
-T = TypeVar("T")
 Batch = Mapping[UUID, LockedThread]
 """The ids of submissions, each with its locked thread. Several can have the same thread."""
 BATCH_SIZE = 50
 """The runners of these submissions wait for the batch, so it must be short."""
 
 
-def in_batches(submissions: QuerySet[Submission], change: Callable[[Batch], T]) -> Iterator[T]:
+def in_batches[T](submissions: QuerySet[Submission], change: Callable[[Batch], T]) -> Iterator[T]:
     """Call `change` in a transaction for each batch, and yield its result after that transaction.
 
     The submissions are chosen before any lock, so `change` must read again what it depends on.

@@ -121,5 +121,5 @@ def _judgement(verdict: str, details: bytes | None, log: bytes | None) -> Judgem
 def _document(details: bytes | None) -> Any:
     try:
         return json.loads(details or b"")
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None

@@ -43,7 +43,7 @@ class StrandingMixin(RunnersLockMixin, ConfirmWarningsMixin):
             stranded = stranded_by(change, within=within)
             if counts_workers and not stranded:
                 return left_short_by(change, within=LOOK_AHEAD)
-        except (StorageBusy, StorageUnavailable):
+        except StorageBusy, StorageUnavailable:
             raise
         except Refusal:
             # The action itself will tell of that.

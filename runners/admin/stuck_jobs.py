@@ -71,7 +71,7 @@ class StuckJobExtension(AdminExtension):
             same_lease = Job.objects.filter(id=job.id, token=job.token)
             try:
                 is_back = take_back(same_lease, by=actor(request), cause=Cause.OPERATOR)
-            except (StorageBusy, StorageUnavailable):
+            except StorageBusy, StorageUnavailable:
                 return f"{paused} The job could not be returned: try that again."
             return f"{paused} {'The job is back in the queue.' if is_back else 'Its lease had ended meanwhile.'}"
 

@@ -144,7 +144,7 @@ def rate_with_pages(server: Server, crew: Sequence[load.Machine], teams: Iterato
         for page in pages:
             await page.open()
         began = time.perf_counter()
-        await asyncio.gather(*map(work, crew, pages))
+        await asyncio.gather(*map(work, crew, pages, strict=False))
         return JOBS_PER_RUNNER * len(crew) / (time.perf_counter() - began)
 
     return asyncio.run(together())

@@ -26,7 +26,7 @@ class Event:
     version: UUID
 
     @classmethod
-    def numbered(cls, number: int, **fields) -> "Event":
+    def numbered(cls, number: int, **fields) -> Event:
         """The numbers fix the order of the circle."""
         contest = factories.ActivityFactory(id=UUID(int=number), **fields)
         version = factories.ProblemVersionFactory()

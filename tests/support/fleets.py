@@ -47,7 +47,7 @@ class Fleet:
     token: str
 
     @classmethod
-    def add(cls, name: str = "cloud", **more: Any) -> "Fleet":
+    def add(cls, name: str = "cloud", **more: Any) -> Fleet:
         return cls(*queue.add_fleet(name, **more))
 
     @property

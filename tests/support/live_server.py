@@ -75,7 +75,7 @@ class CountingServer(Server):
     def waiting(self) -> int:
         return self.http.get(f"http://127.0.0.1:{self.port}/waiting-requests").json()
 
-    def claiming(self, box: Box, wait: float = 60) -> "Waiting":
+    def claiming(self, box: Box, wait: float = 60) -> Waiting:
         """A claim in a thread, which waits when this returns."""
         before = self.waiting()
         waiting = Waiting(lambda: self.post("runner/jobs/claim", box, {"waitSeconds": wait}))

@@ -23,7 +23,7 @@ class Api:
     def __post_init__(self) -> None:
         self.client = Client()
 
-    def by(self, box: Box | None) -> "Api":
+    def by(self, box: Box | None) -> Api:
         """The same calls by another caller."""
         return Api(box)
 

@@ -5,7 +5,7 @@ Unfold's own `@action` runs on GET unless it has a dialog, so all that changes s
 
 from collections.abc import Callable, Sequence
 from dataclasses import KW_ONLY, dataclass
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal
 
 from unfold.decorators import display
 from unfold.enums import ActionVariant
@@ -13,8 +13,6 @@ from unfold.enums import ActionVariant
 from config.shared.admin import html
 from config.shared.admin.forms import ActionForm, ReasonForm
 from config.shared.contests import contests
-
-M = TypeVar("M", bound=Callable[..., Any])
 
 
 @dataclass(frozen=True)
@@ -71,7 +69,7 @@ class dialog_action(DialogTexts):  # noqa: N801 - a decorator, as Django's `cach
     With False it has transactions of its own, and passes what can alter points or secrets to `change_from`.
     """
 
-    def __call__(self, method: M) -> M:
+    def __call__[M: Callable[..., Any]](self, method: M) -> M:
         method.dialog_action = self  # type: ignore[attr-defined]
         return method
 

@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Callable, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from django.contrib import admin
 from django.core.exceptions import ImproperlyConfigured
@@ -60,12 +60,11 @@ class AdminExtension:
         target.organization_path = target.organization_path or self.organization_path
 
 
-E = TypeVar("E", bound=type[AdminExtension])
 EXTENSIONS: dict[type[Model], list[type[AdminExtension]]] = defaultdict(list)
 """They are kept, because a site may register a model again with a class of its own."""
 
 
-def register_extension(model: type[Model]) -> Callable[[E], E]:
+def register_extension[E: type[AdminExtension]](model: type[Model]) -> Callable[[E], E]:
     """Decorate an `AdminExtension`. Several apps can extend one model."""
 
     def register(extension_class: E) -> E:

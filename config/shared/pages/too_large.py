@@ -2,7 +2,6 @@
 
 from collections.abc import Callable
 from http import HTTPStatus
-from typing import TypeVar
 
 from django.conf import settings
 from django.core.exceptions import RequestDataTooBig, TooManyFieldsSent, TooManyFilesSent
@@ -11,10 +10,8 @@ from django.template.loader import render_to_string
 from django.utils.translation import gettext as _
 from django.views import defaults
 
-V = TypeVar("V", bound=Callable[..., object])
 
-
-def with_size_limits(limits: Callable[[], str]) -> Callable[[V], V]:
+def with_size_limits[V: Callable[..., object]](limits: Callable[[], str]) -> Callable[[V], V]:
     """Decorate a view whose sender reads these words if the request is too large to be read."""
 
     def decorate(view: V) -> V:

@@ -79,7 +79,7 @@ def indented(config: str) -> str:
     """A stored configuration as one edits it."""
     try:
         return json.dumps(json.loads(config), indent=2, ensure_ascii=False) if config else ""
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return config
 
 

@@ -4,7 +4,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any, TypeVar
+from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
@@ -18,7 +18,6 @@ from contests.changes.path import EffectsUnconfirmed, make_change
 from contests.visibility import limit_of
 from judging.errors import Refusal
 
-T = TypeVar("T")
 EFFECTS_SEEN = "effects_seen"
 
 
@@ -63,13 +62,13 @@ def asking_in(request: HttpRequest) -> Iterator[str | None]:
         raise
 
 
-def change_from(request: HttpRequest, contests: Collection[UUID], change: Callable[[], T]) -> T:
+def change_from[T](request: HttpRequest, contests: Collection[UUID], change: Callable[[], T]) -> T:
     """Make a change for a request. Raises what `make_change` raises."""
     with asking_in(request) as confirmed:
         return make_change(contests, change, confirmed=confirmed)
 
 
-def post_as_one_change(request: HttpRequest, contests: Collection[UUID], view: Callable[[], T]) -> T:
+def post_as_one_change[T](request: HttpRequest, contests: Collection[UUID], view: Callable[[], T]) -> T:
     """Call a view as one change. It must read its rows itself, and save only if a `MergingForm` of this request is valid.
 
     If the change is not confirmed yet, the view is called once more, and its form is not valid then.
@@ -91,7 +90,7 @@ class _HeldMessages(list[tuple[int, Any]]):
         self.append((level, message))
 
 
-def with_messages_held(request: HttpRequest, view: Callable[[], T]) -> tuple[T, list[tuple[int, Any]]]:
+def with_messages_held[T](request: HttpRequest, view: Callable[[], T]) -> tuple[T, list[tuple[int, Any]]]:
     """Call a view, and return its messages with its answer: what is rolled back must not report a success."""
     for _, files in request.FILES.lists():
         for file in files:

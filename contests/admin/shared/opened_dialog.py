@@ -61,7 +61,7 @@ def read_opened(signed: str) -> OpenedDialog | None:
     """Return what a dialog has sent back; None if it is damaged, or from a release that wrote it otherwise."""
     try:
         opened: OpenedDialog = signing.loads(signed, salt=SALT, serializer=_Serializer)
-    except (signing.BadSignature, msgspec.DecodeError):
+    except signing.BadSignature, msgspec.DecodeError:
         return None
     return opened
 

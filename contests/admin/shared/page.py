@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from functools import wraps
-from typing import Any, Concatenate, ParamSpec
+from typing import Any, Concatenate
 from urllib.parse import urlsplit
 
 from django.contrib import admin
@@ -21,7 +21,6 @@ from contests.operator_sight import OperatorSight
 from contests.registry import CONTEST_MENU
 from contests.site.viewer import Viewer
 
-P = ParamSpec("P")
 LAST = "contest"
 """In the session: the contest that this person opened last, which the side bar shows on other pages."""
 
@@ -29,7 +28,7 @@ LAST = "contest"
 Answer = HttpResponse | StreamingHttpResponse
 
 
-def contest_page(*permissions: str) -> Callable[[Callable[Concatenate[HttpRequest, Viewer, P], Answer]], Callable[..., Answer]]:
+def contest_page[**P](*permissions: str) -> Callable[[Callable[Concatenate[HttpRequest, Viewer, P], Answer]], Callable[..., Answer]]:
     """Let a view be opened by operators with one of these permissions, and hand it the contest of its address.
 
     Without any, it is for all who may open some page of a contest's menu.

@@ -48,7 +48,7 @@ def read(raw: bytes) -> Details | None:
     """PURE: the table that these bytes are; None when they are none."""
     try:
         said = json.loads(raw.decode())
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     tests = said.get("tests") if isinstance(said, dict) else None
     if not isinstance(tests, list) or not all(isinstance(test, dict) for test in tests[:MOST_TESTS]):

@@ -51,7 +51,7 @@ def logos(view: View) -> dict[str, StoredFile]:
 def _logo(view: View, organization: str, file: StoredFile | None) -> list[Document] | None:
     try:
         return [view.file(f"organizations/{organization}/logo", "logo.png", "image/png") | _size(file)] if file else None
-    except (StorageUnavailable, OSError):
+    except StorageUnavailable, OSError:
         return None
 
 

@@ -13,7 +13,7 @@ from contextvars import Context
 from dataclasses import dataclass, field
 from functools import partial
 from http import HTTPStatus
-from typing import Any, TypeVar
+from typing import Any
 from uuid import UUID
 
 import msgspec
@@ -26,7 +26,6 @@ from judging.errors import Refusal, StorageBusy, StorageUnavailable
 from judging.notify import Hub
 from judging.transactions import one_read
 
-T = TypeVar("T")
 Message = MutableMapping[str, Any]
 Send = Callable[[Message], Awaitable[None]]
 logger = logging.getLogger(__name__)
@@ -145,7 +144,7 @@ class EventFeeds:
             try:
                 result.head, allowed = await self._call(partial(poll, feed_id, readers))
                 result.refused, has_more = readers - allowed, result.head is None
-            except (StorageBusy, StorageUnavailable):
+            except StorageBusy, StorageUnavailable:
                 pass
             except Exception as error:
                 result.refused = readers
@@ -155,7 +154,7 @@ class EventFeeds:
             feed.round = result
             await asyncio.sleep(0 if has_more else min(max(POLL_SECONDS, REST * (time.monotonic() - began)), LONGEST_POLL_SECONDS))
 
-    async def _call(self, act: Callable[[], T]) -> T:
+    async def _call[T](self, act: Callable[[], T]) -> T:
         async with self._turn:
             result: T = await self._in_thread(one_read()(act))
             return result

@@ -184,7 +184,7 @@ def _import(drop: Drop, candidate: DropCandidate, found: Found | None, *, is_agr
                 _ask_about_rows(drop, candidate, found)
                 return
         _add_or_ask(drop, candidate, _prepare(drop, found), is_agreed=is_agreed)
-    except (StorageBusy, StorageUnavailable):
+    except StorageBusy, StorageUnavailable:
         raise
     except Refusal as refusal:
         with one_transaction():

@@ -114,7 +114,7 @@ def _run(drop: Drop, *, is_agreed: bool = False, turn: Turn | None = None) -> No
                 import_problems_of(drop, path, is_agreed=is_agreed, turn=turn)
     except states.DropEnded:
         return
-    except (StorageBusy, StorageUnavailable, TurnOver):
+    except StorageBusy, StorageUnavailable, TurnOver:
         raise
     except Refusal as refusal:
         with suppress(states.DropEnded), one_transaction():

@@ -252,7 +252,7 @@ class _Originals:
         try:
             with open_archive(path) as archive:
                 files = [entry for entry in archive.entries if not entry.is_dir()]
-        except (BadArchive, ValueError):
+        except BadArchive, ValueError:
             return False
         checksums = {Path(one.filename.lstrip("/")): (one.file_size, one.CRC) for one in files}
         names = list(filter(is_visible, checksums))

@@ -116,7 +116,7 @@ def _warn_of_syntax_errors(graders: Iterable[Path], source: Source) -> None:
             text += "so no program in Python can pass: {detail}"
             detail = f"line {error.lineno}: {error.msg:.200}"
             source.warn("broken grader", text, [source.name(path)], detail=detail)
-        except (ValueError, RecursionError, MemoryError):
+        except ValueError, RecursionError, MemoryError:
             continue
 
 

@@ -46,7 +46,7 @@ def _settings(source: Source) -> dict[str, Any]:
     source.used.discard(path)
     try:
         return tomllib.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return {}
 
 

@@ -78,7 +78,7 @@ def _examine(origin: VersionOrigin, original: StoredFile) -> None:
             conversion = _on_trial(original, has_unit_tests=f"{Format.UNIT_TESTS}{CONVERTED}" in origin.notes)
     except Invalid as error:
         origin.refusal = storable(packages.refusal(error.faults).detail)
-    except (StorageUnavailable, PackageRefused):
+    except StorageUnavailable, PackageRefused:
         return
     origin.mistakes = sorted(mistake.name for mistake in conversion.mended)
     unasked = NEW_QUESTIONS - {finding.kind for finding in stored_findings(origin).values()}

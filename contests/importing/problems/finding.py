@@ -72,7 +72,7 @@ class Search:
     _roots: dict[PurePosixPath, Path] = field(default_factory=dict, init=False)
     """The folders of the drop and of the ZIPs in it, by their paths in the drop."""
 
-    def problems_in(self, source: Source, *, name: str = "") -> Generator[Found, None, None]:
+    def problems_in(self, source: Source, *, name: str = "") -> Generator[Found]:
         """Yield the best reading: the problems in their order, each under a name of its own. The folders exist until it ends."""
         with self.readings_of(source, name=name) as readings:
             self.skipped += [found.key for found in readings.candidates if not found.ticked]

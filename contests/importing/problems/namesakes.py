@@ -33,7 +33,7 @@ class Name:
     label: str = ""
 
     @classmethod
-    def of(cls, text: str) -> "Name":
+    def of(cls, text: str) -> Name:
         words = [word for word in map(letters_of, plain.words_of(text)) if word]
         telling = [word for word in words if not ROLE.fullmatch(word)]
         spellings = {"".join(words), "".join(telling)}
@@ -47,7 +47,7 @@ class Name:
         """True if it is more than a letter or a number."""
         return not any(map(LABEL.fullmatch, self.spellings))
 
-    def has_other_label(self, other: "Name") -> bool:
+    def has_other_label(self, other: Name) -> bool:
         """Return True for `A_game` and `B_game`, but not for `A_game` and `1_game`."""
         own, others = self.label.lstrip("0"), other.label.lstrip("0")
         are_comparable = bool(own and others) and own.isdigit() == others.isdigit()

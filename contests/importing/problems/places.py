@@ -39,10 +39,10 @@ class Place:
     title: str = ""
     doubt: str = ""
     ticked: bool = True
-    rivals: list["Place"] = field(default_factory=list)
+    rivals: list[Place] = field(default_factory=list)
     """The other reading of its folder: the problems in it, or its finished ZIPs."""
 
-    rival_of: "Place | None" = None
+    rival_of: Place | None = None
     is_other_reading: bool = False
     """True for a rival that takes other files of the same folder for inputs or answers. It is the same problem, and has its name."""
 
@@ -53,7 +53,7 @@ class Place:
     beside: dict[str, Path] = field(default_factory=dict)
     """Files from elsewhere in the drop, by the names that they get in its folder."""
 
-    around: "Place | None" = None
+    around: Place | None = None
     """For tests that lie alone among the statement and the programs of a problem: that folder."""
 
     notes: list[str] = field(default_factory=list)
@@ -69,7 +69,7 @@ class Place:
     question: str = ""
     """As in `Found`."""
 
-    excludes: list["Place"] = field(default_factory=list)
+    excludes: list[Place] = field(default_factory=list)
     """For unit tests: the problems that their data files would be."""
 
     @property

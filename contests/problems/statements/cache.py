@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
-from typing import IO, TypeVar
+from typing import IO
 
 import msgspec
 from django.conf import settings
@@ -24,7 +24,6 @@ from judging.files.blobs import local_path
 from judging.files.uploads import draft_file
 from runners.agent import packages
 
-T = TypeVar("T")
 ROOT = "statements"
 
 
@@ -58,7 +57,7 @@ def keep(folder: str, file: Path, name: str = "") -> Download:
     return Download(name or file.name, path, file.stat().st_size)
 
 
-def read_index(folder: str, kind: type[T]) -> T | None:
+def read_index[T](folder: str, kind: type[T]) -> T | None:
     with suppress(FileNotFoundError, msgspec.DecodeError):
         if default_storage.exists(f"{folder}/index.json"):
             with default_storage.open(f"{folder}/index.json") as index:

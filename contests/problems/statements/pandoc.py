@@ -20,6 +20,6 @@ def find_pandoc() -> str:
 def _version(program: str) -> tuple[int, ...]:
     try:
         output = subprocess.run([program, "--version"], capture_output=True, timeout=30, check=True).stdout
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return ()
     return tuple(map(int, re.findall(rb"\d+", output.partition(b"\n")[0])))

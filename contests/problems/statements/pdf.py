@@ -24,7 +24,7 @@ def pdf_fault(content: IO[bytes]) -> str:
         return f"The PDF cannot be read. {error.detail}"
 
 
-def _fault_of(data: bytes, read: "type[PdfReader]") -> str:
+def _fault_of(data: bytes, read: type[PdfReader]) -> str:
     try:
         reader = read(io.BytesIO(data))
         if reader.is_encrypted and not reader.decrypt(""):

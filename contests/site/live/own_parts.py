@@ -40,7 +40,7 @@ class OwnParts:
     def whole(self) -> dict[str, Any]:
         return {"parts": self.parts}
 
-    def changes_since(self, _earlier: "OwnParts") -> dict[str, Any]:
+    def changes_since(self, _earlier: OwnParts) -> dict[str, Any]:
         """Return all parts, because the page may have fetched others in the meantime."""
         return self.whole()
 

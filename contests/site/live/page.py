@@ -47,7 +47,7 @@ class PageState:
     def whole(self) -> dict[str, Any]:
         return {**self.facts, "parts": self.parts, "clock": self.clock}
 
-    def changes_since(self, earlier: "PageState") -> dict[str, Any]:
+    def changes_since(self, earlier: PageState) -> dict[str, Any]:
         """Return what differs."""
         changes = {name: value for name, value in self.facts.items() if value != earlier.facts.get(name)}
         parts = {name: html for name, html in self.parts.items() if html != earlier.parts.get(name)}

@@ -30,7 +30,7 @@ class RowsState:
     def whole(self) -> dict[str, Any]:
         return {"head": self.head, "ranks": self.ranks, "results": self.results}
 
-    def changes_since(self, earlier: "RowsState") -> dict[str, Any]:
+    def changes_since(self, earlier: RowsState) -> dict[str, Any]:
         """Return what differs. In a list, a number stands for the text that the earlier list has at that position."""
         changes: dict[str, Any] = {}
         if self.head != earlier.head:

@@ -29,7 +29,7 @@ class PageKind(StrEnum):
     OTHER = "other"
 
     @classmethod
-    def named(cls, name: str | None) -> "PageKind":
+    def named(cls, name: str | None) -> PageKind:
         """Return the kind of the page with this route's name."""
         return next((kind for kind in cls if kind == name), cls.OTHER)
 

@@ -30,7 +30,7 @@ class ProblemForm(forms.Form):
 
     title = forms.CharField(label="Title", max_length=TITLE_LENGTH, widget=forms.TextInput({"autocomplete": "off"}))
     text = forms.CharField(label="Text", required=False, strip=False, widget=forms.Textarea({"rows": 14, "placeholder": TEXT_HINT}))
-    part: "forms.ModelChoiceField[Round]" = forms.ModelChoiceField(queryset=None)
+    part: forms.ModelChoiceField[Round] = forms.ModelChoiceField(queryset=None)
 
     def __init__(self, data: QueryDict, *, contest: Activity, shown: WrittenProblem, is_new: bool) -> None:
         super().__init__(data)

@@ -78,7 +78,7 @@ def _said(data: str) -> Any:
     """Return what a record says; the text itself where damage left numbers or nesting that no server wrote, and no reader takes."""
     try:
         return decode(data)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return data
 
 

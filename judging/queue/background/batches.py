@@ -1,7 +1,6 @@
 """Apply an action to many items, so that one failing item does not stop the others."""
 
 from collections.abc import Callable, Iterable
-from typing import TypeVar
 from uuid import UUID
 
 import structlog
@@ -11,10 +10,9 @@ from judging.periodic.step_runs import note_failure
 from judging.queue.cancel import cancel
 
 log = structlog.get_logger()
-T = TypeVar("T")
 
 
-def some_of(batches: Iterable[T], step: Callable[[T, int], int], *, most: int) -> int:
+def some_of[T](batches: Iterable[T], step: Callable[[T, int], int], *, most: int) -> int:
     """Call `step` for one batch after another, until `most` items are done.
 
     Return how many were done. `step` is told how many items it may still do, and returns how many
@@ -28,7 +26,7 @@ def some_of(batches: Iterable[T], step: Callable[[T, int], int], *, most: int) -
     return done
 
 
-def each_safely(items: Iterable[T], act: Callable[[T], bool], *, of: str) -> int:
+def each_safely[T](items: Iterable[T], act: Callable[[T], bool], *, of: str) -> int:
     """Apply `act` to each item, and return how often it returned True.
 
     A failure is logged and skipped. `of` names the work in the log.
@@ -36,7 +34,7 @@ def each_safely(items: Iterable[T], act: Callable[[T], bool], *, of: str) -> int
     return sum(_safely(item, act, of) for item in items)
 
 
-def _safely(item: T, act: Callable[[T], bool], of: str) -> bool:
+def _safely[T](item: T, act: Callable[[T], bool], of: str) -> bool:
     try:
         return act(item)
     except Refusal as refusal:
@@ -53,6 +51,6 @@ def ended(job: UUID, *, by: str, reason: str) -> bool:
     """Cancel a job. Return False if it had ended already."""
     try:
         cancel(job, by=by, reason=reason)
-    except (JobStateWrong, NotFound):
+    except JobStateWrong, NotFound:
         return False
     return True

@@ -72,5 +72,5 @@ def change_in(entry: LogEntry) -> RunnersChange | None:
     """Return the change that an entry describes, or None if the entry is about the pool itself."""
     try:
         return RunnersChange(*json.loads(entry.change_message)[0]["runners"])
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         return None

@@ -194,7 +194,7 @@ def test_too_large_a_form_gives_a_browser_a_page_and_a_program_a_document(kind):
 def test_an_unfinished_file_has_no_name_that_a_kill_could_leave(tmp_path):
     try:
         os.close(os.open(tmp_path, os.O_WRONLY | os.O_TMPFILE))
-    except (AttributeError, OSError):
+    except AttributeError, OSError:
         pytest.skip("this file system has no files without a name")
 
     with output_file(tmp_path / NAME) as stream:

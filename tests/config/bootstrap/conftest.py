@@ -1,5 +1,6 @@
 """Folders that every user of the machine can reach, and another user to start things as."""
 
+import contextlib
 import os
 import shutil
 import sys
@@ -41,12 +42,9 @@ def nobody() -> Account:
 
 @pytest.fixture
 def python(nobody: Account) -> Path:
-    """A complete Python >= 3.11 that the ordinary user can run."""
-    for candidate in (Path(sys.executable).resolve(), Path("/usr/bin/python3")):
-        try:
-            asked = nobody.run([candidate, "-c", "import sys, ensurepip, venv; sys.exit(sys.version_info < (3, 11))"])
-        except OSError:
-            continue
-        if asked.returncode == 0:
-            return candidate
-    pytest.skip("user nobody can run no Python >= 3.11 here: apt-get install python3-venv")
+    """This Python, if it is complete and the ordinary user can run it."""
+    own = Path(sys.executable).resolve()
+    with contextlib.suppress(OSError):
+        if nobody.run([own, "-c", "import ensurepip, venv"]).returncode == 0:
+            return own
+    pytest.skip(f"user nobody cannot run {own} with venv: install Python outside your home folder")

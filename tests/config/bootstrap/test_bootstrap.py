@@ -87,7 +87,7 @@ def clone(deep: Path) -> Path:
     return deep
 
 
-def begin(clone: Path, *words: str, python: Path | None = None, account: Account | None = None) -> "subprocess.Popen[str]":
+def begin(clone: Path, *words: str, python: Path | None = None, account: Account | None = None) -> subprocess.Popen[str]:
     """Start the project's program with the plain interpreter, offline."""
     plain = python or Path(getattr(sys, "_base_executable", sys.executable))
     return subprocess.Popen(

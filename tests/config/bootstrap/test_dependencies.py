@@ -34,13 +34,13 @@ def locked(file):
     return pins(Requirement(line) for line in re.findall(r"^[^#\s]+", run_block, re.MULTILINE))
 
 
-def with_needs(requirements):
-    """Yield the names of these packages and of all that they need, on any Python that we support."""
+def with_needs(requirements, python="3.15"):
+    """Yield the names of these packages and of all that they need on that Python."""
     for one in requirements:
         yield canonicalize_name(one.name)
-        places = [{"extra": extra, "python_version": "3.11", "python_full_version": "3.11.0"} for extra in ("", *one.extras)]
+        places = [{"extra": extra, "python_version": python, "python_full_version": f"{python}.0"} for extra in ("", *one.extras)]
         needs = map(Requirement, metadata.requires(one.name) or [])
-        yield from with_needs(need for need in needs if not need.marker or any(map(need.marker.evaluate, places)))
+        yield from with_needs((need for need in needs if not need.marker or any(map(need.marker.evaluate, places))), python)
 
 
 def imported(path):
@@ -51,10 +51,12 @@ def imported(path):
             yield node.module.partition(".")[0]
 
 
-@pytest.mark.parametrize(("folder", "lock"), [(".", "requirements.txt"), ("runners/agent", "requirements-agent.txt")])
-def test_a_package_installs_what_its_lock_has(folder, lock):
+@pytest.mark.parametrize(
+    ("folder", "lock", "python"), [(".", "requirements.txt", "3.15"), ("runners/agent", "requirements-agent.txt", "3.11")]
+)
+def test_a_package_installs_what_its_lock_has(folder, lock, python):
     assert pins(declared(folder)).items() - locked(lock).items() == set()
-    assert set(with_needs(declared(folder))) == set(locked(lock))
+    assert set(with_needs(declared(folder), python)) == set(locked(lock))
 
 
 def test_the_generated_files_agree_with_their_source():
@@ -89,7 +91,8 @@ def test_a_package_declares_what_it_imports(folder, sources):
 
 
 @pytest.mark.gate
-def test_every_pinned_package_installs_on_the_first_python_3_11():
-    names = re.findall(r"^(\S+)==", (PROJECT / "requirements.txt").read_text(), re.MULTILINE)
+def test_what_debians_python_must_install_runs_on_the_first_python_3_11():
+    # install-python.sh needs py-rattler.
+    names = [*locked("requirements-agent.txt"), "py-rattler"]
 
     assert [name for name in names if "3.11.0" not in SpecifierSet(metadata.metadata(name).get("Requires-Python", ""))] == []

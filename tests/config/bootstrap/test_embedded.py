@@ -49,7 +49,7 @@ def start(home: Path) -> Iterator[Start]:
     """Starts a process that holds the server of `home`."""
     started: list[subprocess.Popen[str]] = []
 
-    def begin() -> "subprocess.Popen[str]":
+    def begin() -> subprocess.Popen[str]:
         process = subprocess.Popen(
             [sys.executable, "-c", HOLD, str(home)],
             cwd=lifetime.PROJECT,
@@ -74,7 +74,7 @@ def eventually(done: Callable[[], bool], seconds: float = 60.0) -> bool:
     return server._wait(done, seconds)
 
 
-def url_from(process: "subprocess.Popen[str]") -> str:
+def url_from(process: subprocess.Popen[str]) -> str:
     """The address a holding process says once the server is up."""
     assert process.stdout is not None
     return str(process.stdout.readline()).strip()

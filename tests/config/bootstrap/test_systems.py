@@ -54,11 +54,11 @@ def test_another_system_gets_one_sentence(run, system, command):
 
 
 @pytest.mark.quick
-@pytest.mark.parametrize("command", [MANAGE, AGENT], ids=["server", "runner"])
-def test_an_old_python_gets_one_sentence(run, command):
-    (sentence,) = run("import sys; sys.version_info = (3, 10, 0)", *command).stderr.splitlines()
+@pytest.mark.parametrize(("command", "oldest"), [(MANAGE, 15), (AGENT, 11)], ids=["server", "runner"])
+def test_an_old_python_gets_one_sentence(run, command, oldest):
+    (sentence,) = run(f"import sys; sys.version_info = (3, {oldest - 1}, 0)", *command).stderr.splitlines()
 
-    assert "Python 3.11 or newer" in sentence
+    assert f"Python 3.{oldest} or newer" in sentence
 
 
 @pytest.mark.each_user

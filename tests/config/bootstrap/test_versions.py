@@ -57,7 +57,7 @@ def test_the_version_of_the_data_is_downloaded(home, folder, monkeypatch):
 
 @pytest.mark.parametrize(("major", "version"), [(18, "18.4"), (None, "16.14")])
 def test_without_a_network_the_download_of_an_earlier_release_serves(folder, monkeypatch, major, version):
-    monkeypatch.setattr(conda_forge, "_download", Mock(side_effect=conda_forge.Unavailable))
+    monkeypatch.setattr(conda_forge, "download", Mock(side_effect=conda_forge.Unavailable))
     monkeypatch.setattr(conda_forge, "folders", lambda: [folder])
     earlier = folder / conda_forge.Package("postgresql", version).folder_name
     earlier.mkdir()

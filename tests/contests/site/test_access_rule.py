@@ -66,7 +66,7 @@ class Contest:
     is_confined: bool = False
     starts: dict = field(default_factory=dict)
     extras: dict = field(default_factory=dict)
-    original: "Contest | None" = None
+    original: Contest | None = None
     day_in_original: Day | None = None
 
     def timetable(self, team=None):

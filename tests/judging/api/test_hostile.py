@@ -268,7 +268,7 @@ def test_a_squeezed_document_says_the_same_in_fewest_bytes(document, indent, asc
 def test_what_is_no_json_is_said_to_be_none(body):
     try:
         expected = json.loads(body.decode(), parse_constant=lambda word: 1 / 0)
-    except (ValueError, ZeroDivisionError):
+    except ValueError, ZeroDivisionError:
         expected = NotImplemented
 
     try:

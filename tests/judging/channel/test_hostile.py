@@ -195,7 +195,7 @@ def drained(wire):
     try:
         while True:
             heard.append(wire.hear(0.05))
-    except (TimeoutError, ConnectionClosed):
+    except TimeoutError, ConnectionClosed:
         return heard
 
 

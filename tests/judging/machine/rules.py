@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from django.test import TransactionTestCase
 from hypothesis import strategies as st
@@ -21,7 +21,6 @@ from tests.judging.machine.progress import Progress, ask_both_sides, queued_jobs
 from tests.judging.machine.twins import Twins
 from tests.support.soundness import assert_sound
 
-T = TypeVar("T")
 MOST_THREADS = 8
 """Open work of one example; fewer than a claim of ours looks (judging/queue/claim.py), so that it meets all that lapsed."""
 MOST_RUNNERS = 7
@@ -52,7 +51,7 @@ STEPS = (
 )
 
 
-def pick(things: Sequence[T], which: int) -> T:
+def pick[T](things: Sequence[T], which: int) -> T:
     """One of what there is, the newest for 0."""
     return things[-1 - which % len(things)]
 

@@ -94,7 +94,7 @@ def _end(job: ClaimedJob, dice: random.Random) -> None:
 def _try(act: Callable[[], object]) -> None:
     try:
         act()
-    except (JobStateWrong, LeaseStale, NotFound):
+    except JobStateWrong, LeaseStale, NotFound:
         return
 
 

@@ -158,7 +158,7 @@ def imports(names):
     for name in names:
         try:
             thing = pkgutil.resolve_name(name)
-        except (ImportError, AttributeError):
+        except ImportError, AttributeError:
             continue
         has_members = inspect.isfunction(thing) or name.startswith(f"{JUDGE}:")
         yield f"import {name}", set(_members(thing)) if has_members else set()

@@ -40,10 +40,12 @@ def expect_board(session: Session, source: str, found: Board, expected: Board, r
             where = f"On {source}, {team} have in {problem.letter}, which is worth {problem.worth},"
             is_possible = problem.worth is None or cell.points <= problem.worth + ROUNDING
             session.expect(Rule.AT_MOST_THE_WORTH, is_possible, f"{where} {cell.points} points.")
-            session.expect(rule, not any(map(_differs, cell, right)), f"{where} {cell}, not {right}.")
+            session.expect(rule, not any(map(_differs, cell, right, strict=False)), f"{where} {cell}, not {right}.")
     for team in sorted(found.keys() & expected.keys()):
         sums, right = found[team][:3], expected[team][:3]
-        session.expect(rule, not any(map(_differs, sums, right)), f"On {source}, {team} have place, total and time {sums}, not {right}.")
+        session.expect(
+            rule, not any(map(_differs, sums, right, strict=False)), f"On {source}, {team} have place, total and time {sums}, not {right}."
+        )
 
 
 def parts_lie_inside(session: Session) -> None:

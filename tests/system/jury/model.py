@@ -22,7 +22,7 @@ class Version(NamedTuple):
     corrections: tuple[str, ...]
     """The expected outputs that were typed in since the package came."""
 
-    def judges_like(self, other: "Version") -> bool:
+    def judges_like(self, other: Version) -> bool:
         return (self.package, self.corrections) == (other.package, other.corrections)
 
 

@@ -54,7 +54,7 @@ class Timetable:
     def extra_of(self, team: str | None, part: str) -> timedelta:
         return self.extra.get((team, part)) or self.extra.get((team, None), NO_TIME)
 
-    def keep_extensions(self, before: "Timetable") -> None:
+    def keep_extensions(self, before: Timetable) -> None:
         """Let each extension end when it did before. Minutes for each part, or for a window, keep their length."""
         only_part = next(iter(before.parts)) if len(before.parts) == 1 else None
         for team, key in before.extra:

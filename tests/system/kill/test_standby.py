@@ -219,7 +219,7 @@ class OpenPage:
             self._stream = OpenStream(self._events, self._student.cookies)
         try:
             self._stream.assert_shows(self._student.get(self._address))
-        except (AssertionError, KeyError):
+        except AssertionError, KeyError:
             time.sleep(0.5)
             return False
         return True

@@ -80,6 +80,6 @@ def test_the_build_of_an_image_gets_every_file_of_the_manual():
     allowed = [line[1:].split("/") for line in (ROOT / ".dockerignore").read_text().splitlines() if line.startswith("!")]
 
     def is_allowed(file):
-        return any(all(map(fnmatchcase, file.parts, pattern)) for pattern in allowed)
+        return any(all(map(fnmatchcase, file.parts, pattern, strict=False)) for pattern in allowed)
 
     assert [str(file) for file in sources.read() if not is_allowed(file)] == []

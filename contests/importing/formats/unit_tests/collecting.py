@@ -146,7 +146,7 @@ class UnitTest:
         constants = ChainMap(_reading(self.scopes[-1]).assigned, _reading(self.scopes[0]).assigned)
         try:
             return _number(self.marks["weight"][0], constants)
-        except (ArithmeticError, RecursionError):
+        except ArithmeticError, RecursionError:
             return math.nan
 
 

@@ -51,7 +51,7 @@ def main(root: str, name: str, output: str, pandoc: str) -> None:
         page = page_of(source, pandoc)
     except Unconvertible as error:
         source.losses.insert(0, str(error))
-    except (MemoryError, RecursionError):
+    except MemoryError, RecursionError:
         source.losses.insert(0, f"It is nested too deeply or needs more than {MAX_MEMORY_MB} MB to convert.")
     json.dump({"html": page, "losses": list(dict.fromkeys(source.losses)), "notes": list(dict.fromkeys(source.notes))}, sys.stdout)
 
