@@ -17,7 +17,7 @@ import subprocess
 import sys
 import sysconfig
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from importlib import metadata
 from pathlib import Path
@@ -142,7 +142,15 @@ def _find_packages_folder(shop: Workshop) -> str:
 
 def _has_pin(folder: str, pin: str) -> bool:
     name, pinned = pin.split("==")
-    return any(found.version == pinned for found in metadata.distributions(name=name, path=[folder]))
+    return _installed_version(name, [folder]) == pinned
+
+
+def _installed_version(name: str, folders: list[str]) -> str:
+    """Return "" if the package is missing, or if a killed installation left only a part of it."""
+    for package in metadata.distributions(name=name, path=folders):
+        with suppress(KeyError, FileNotFoundError):
+            return package.version
+    return ""
 
 
 def _is_installed(pin: str) -> bool:
@@ -168,7 +176,7 @@ def _can_stay(shop: Workshop) -> bool:
     is_virtual = sys.prefix != sys.base_prefix
     for pin in shop.pins:
         name, pinned = pin.split("==")
-        found = next((package.version or "" for package in metadata.distributions(name=name)), "")
+        found = _installed_version(name, sys.path)
         if found == pinned or (is_virtual and _can_replace(name, pinned, found)):
             continue
         if is_virtual:

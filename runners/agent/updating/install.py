@@ -125,7 +125,11 @@ def _add_libraries(release: Path) -> None:
         raise ValueError("the package is not assize-runner")
     # The libraries of an earlier update go away with it.
     lasting = [entry for entry in sys.path if Path(entry).resolve().parent != release.resolve().parent]
-    installed = {f"{found.name}=={found.version}".lower() for found in importlib.metadata.distributions(path=lasting)}
+    installed = set()
+    for found in importlib.metadata.distributions(path=lasting):
+        # A killed installation can leave a package without its name or version.
+        with contextlib.suppress(KeyError, FileNotFoundError):
+            installed.add(f"{found.name}=={found.version}".lower())
     pins = project.get("dependencies", [])
     if all(pin.lower() in installed for pin in pins):
         return

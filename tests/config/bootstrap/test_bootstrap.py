@@ -274,6 +274,19 @@ def test_an_environment_of_another_minor_version_is_made_anew(clone, stamp):
 
 
 @pytest.mark.gate
+def test_an_environment_whose_older_python_still_works_is_made_anew(clone):
+    packages = clone / ".venv/lib/python3.11/site-packages"
+    packages.mkdir(parents=True)
+    older = clone / ".venv/bin/python"
+    older.parent.mkdir()
+    older.write_text(f"#!/bin/sh\necho '{packages}'\n")
+    older.chmod(0o755)
+
+    assert run(clone).endswith("inside 1.0 []\n")
+    assert not packages.exists()
+
+
+@pytest.mark.gate
 def test_an_installation_that_brings_no_package_is_not_repeated_for_ever(clone):
     fill_venv(clone)
     pin(clone, "absent==1.0")
@@ -360,10 +373,10 @@ def test_a_virtual_environment_is_used_if_it_has_at_least_the_pins(tmp_path, mon
     assert capsys.readouterr().err == ""
 
 
-@pytest.mark.filterwarnings("ignore:Implicit None")
-def test_a_half_removed_package_counts_as_missing(tmp_path, monkeypatch, capsys):
+@pytest.mark.parametrize("left", ["METADATA", "RECORD"])
+def test_a_half_removed_package_counts_as_missing(tmp_path, monkeypatch, capsys, left):
     (tmp_path / "tiny.dist-info").mkdir()
-    (tmp_path / "tiny.dist-info" / "METADATA").write_text("Name: tiny\n")
+    (tmp_path / "tiny.dist-info" / left).write_text("Name: tiny\n")
     monkeypatch.syspath_prepend(tmp_path)
     monkeypatch.setattr(sys, "prefix", "/mine")
     pin(tmp_path, "tiny==1.0")
