@@ -3,6 +3,7 @@
 import io
 import json
 import shlex
+import shutil
 import subprocess
 import sys
 import zipfile
@@ -67,7 +68,8 @@ def saved_name(answer) -> str:
 def run(command: str, folder) -> tuple[int, str]:
     """Run a page's command in a Python that sees neither installed packages nor the project."""
     _, *arguments = shlex.split(command)
-    ended = subprocess.run([sys.executable, "-I", "-S", *arguments], cwd=folder, capture_output=True, text=True, check=False)
+    oldest = shutil.which("python3.11", path="/usr/bin") or sys.executable
+    ended = subprocess.run([oldest, "-I", "-S", *arguments], cwd=folder, capture_output=True, text=True, check=False)
     return ended.returncode, ended.stderr + ended.stdout
 
 

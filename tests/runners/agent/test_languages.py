@@ -12,7 +12,7 @@ from runners.agent.rules import language_table
 from runners.agent.rules.file_names import demanded_name, pasted_name
 from runners.agent.rules.judgement import Submission
 from runners.agent.rules.language_table import find_language, language_of, languages
-from runners.agent.rules.languages import find_toolchains
+from runners.agent.rules.languages import find_toolchains, tool_path
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.support.judging import PLAIN, SUM, never
 
@@ -304,3 +304,15 @@ def test_debugging_output_does_not_hide_a_lack_of_memory(package, judge, start):
         START; } }""".replace("START", start)
 
     assert judge(package(roomy(128), SUM), "java", "A.java", source).verdict == "Memory limit exceeded"
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize(("sees", "is_found"), [("gcc*", True), ("gcc-16", True), ("clang*", False)])
+def test_a_link_is_followed_into_a_folder_that_the_box_shows(tmp_path, sees, is_found):
+    compiler = tmp_path / "gcc-16/bin/gcc"
+    compiler.parent.mkdir(parents=True)
+    compiler.touch(0o755)
+    link = tmp_path / "cc"
+    link.symlink_to(compiler)
+
+    assert tool_path("cc", str(tmp_path), (f"{tmp_path}/{sees}",)) == (str(link) if is_found else None)
