@@ -184,7 +184,8 @@ def test_a_claim_steps_over_all_jobs_in_a_language_that_the_runner_lacks():
 
 def test_a_claim_steps_over_a_short_queue_in_a_language_that_the_runner_lacks():
     """With fewer than 100 jobs, the pick asks whether any of them is for the runner."""
-    assert buffers(queued(70, foreign=FOREIGN, lacking=True)) <= MOST_BUFFERS
+    # It reads 250 or 260 pages, by chance. To ask for each job would take over 800.
+    assert buffers(queued(70, foreign=FOREIGN, lacking=True)) <= 300
 
 
 @pytest.mark.exhaustive
