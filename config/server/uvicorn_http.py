@@ -50,7 +50,7 @@ class Connection(HttpToolsProtocol):
         self._stop_answer_timer()
         super().connection_lost(exc)
 
-    def data_received(self, data: bytes) -> None:
+    def data_received(self, data: bytes | memoryview) -> None:
         if self._headless > HEAD_BYTES:
             self.transport.write(TOO_LARGE)
             self.transport.close()
