@@ -143,6 +143,8 @@ def _entry(message: str, form: ActionForm) -> str:
 class ActionView(BaseActionView):
     attrs: dict[str, str] = {}
     """Unfold reads the attributes of a button here."""
+    extra_options: dict[str, Any] = {}
+    """And here, where a row's button is placed."""
 
     def __call__(self, request: HttpRequest, object_id: str | None = None) -> HttpResponse:
         obj = self.get_object(request, object_id)

@@ -287,6 +287,10 @@ class BaseAdmin(ModelAdmin):
         actions: dict[str, Any] = super().get_actions(request)
         return {name: action for name, action in actions.items() if _is_offered(action[0], request)}
 
+    def get_action_choices(self, request: HttpRequest, default_choices: Any = None) -> Any:
+        """Django's first choice is a row of dashes."""
+        return super().get_action_choices(request, default_choices or [("", "Select action")])
+
     def get_actions_list(self, request: HttpRequest) -> list[UnfoldAction]:
         actions = super().get_actions_list(request) if self.is_open_to(request) else []
         return [action for action in actions if _is_offered(action.method, request)]
