@@ -15,6 +15,7 @@ from uuid import UUID
 from django.conf import settings
 from django.contrib import messages
 from django.contrib.admin import AdminSite
+from django.contrib.admin.options import IS_POPUP_VAR
 from django.core.exceptions import BadRequest
 from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
@@ -127,7 +128,7 @@ class OperatorsSite(UnfoldAdminSite):
         found = self._search_apps(AdminSite.get_app_list(self, request), words)
         pages = Paginator([*found, *contests().find(request, words)], MOST_FOUND)
         facts = {"page_obj": pages, "results": pages.page(1), "page_counter": 0, "execution_time": time.monotonic() - began}
-        return TemplateResponse(request, "unfold/helpers/command_results.html", facts, headers={"HX-Trigger": "search"})
+        return TemplateResponse(request, "unfold/helpers/command_results.html", facts)
 
     def autocomplete_view(self, request: HttpRequest) -> HttpResponse:
         """As Django has it, for words that PostgreSQL's text can hold."""
@@ -147,7 +148,7 @@ def _page_before(request: HttpRequest) -> str:
 
 
 class ContentSecurity:
-    """Middleware: no page loads, embeds or sends anything elsewhere, or is shown inside another page."""
+    """Middleware: no page loads, embeds or sends anything elsewhere, or is shown inside another site's page."""
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
         self.get_response = get_response
@@ -155,6 +156,9 @@ class ContentSecurity:
     def __call__(self, request: HttpRequest) -> HttpResponse:
         response = self.get_response(request)
         policy = ADMIN_CONTENT_SECURITY if request.path.startswith(reverse("admin:index")) else CONTENT_SECURITY
+        if policy == ADMIN_CONTENT_SECURITY and IS_POPUP_VAR in request.GET:
+            # Unfold shows the form of a related row in a frame, on top of the form that refers to it.
+            policy = policy.replace("frame-ancestors 'none'", "frame-ancestors 'self'")
         # The description of the API draws itself with styles and scripts of its own.
         if request.path != reverse("docs"):
             response.headers.setdefault("Content-Security-Policy", policy)

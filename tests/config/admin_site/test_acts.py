@@ -210,6 +210,11 @@ def test_every_page_forbids_what_comes_from_elsewhere(client, scene):
         assert "frame-ancestors 'none'" in policy
 
 
+def test_only_the_operators_site_may_frame_the_form_of_a_related_row(client):
+    assert "frame-ancestors 'self'" in client.get("/admin/auth/user/add/?_popup=1").headers["Content-Security-Policy"]
+    assert "frame-ancestors 'none'" in client.get("/login?_popup=1").headers["Content-Security-Policy"]
+
+
 def test_programs_are_not_given_the_admin_s_policy(client):
     assert "Content-Security-Policy" not in client.get("/api/v1/health").headers
 
