@@ -78,7 +78,7 @@ def may_download(request: HttpRequest) -> bool:
 def page(request: HttpRequest) -> HttpResponseBase:
     if not may_download(request):
         raise PermissionDenied
-    if request.headers.get("HX-Target") == "last-backup":
+    if request.headers.get("HX-Target") == "div#last-backup":
         # The whole page would use up the message about an incomplete backup.
         return TemplateResponse(request, "backup/last.html", _history())
 

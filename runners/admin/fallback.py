@@ -53,7 +53,7 @@ class FallbackForm(RunnersLockMixin, ConfirmWarningsMixin, NoteForm):
         if cut := only_the_first(len(known), MOST_POOLS, Pool.objects.all(), "pools"):
             field.help_text = f"{READS_THE_TESTS} {cut} To choose another pool, use the API."
         # Each choice fetches the dialog again, for its line about that pool.
-        field.widget.attrs |= {"hx-get": self.request.path, "hx-swap": "outerHTML", "hx-disabled-elt": "unset"}
+        field.widget.attrs |= {"hx-get": self.request.path, "hx-swap": "outerHTML"}
         field.widget.attrs |= dict.fromkeys(["hx-select", "hx-target"], "#dialog .az-outlook")
 
     def get_summary(self) -> Iterable[object]:

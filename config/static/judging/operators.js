@@ -37,10 +37,13 @@
     document.querySelector(`a[data-key="${CSS.escape(event.key)}"]`)?.click();
   });
 
+  // No part has an address of its own, and none is animated. An upload may take longer than htmx's usual minute.
+  Object.assign(htmx.config, { history: false, defaultSettleDelay: 0, defaultTimeout: 0 });
+
   // A part that is fetched again after the session ended must not show the login page inside the dashboard.
-  document.addEventListener("htmx:beforeSwap", (event) => {
-    if (!new URL(event.detail.xhr.responseURL, location).pathname.endsWith("/login/")) return;
-    event.detail.shouldSwap = false;
+  document.addEventListener("htmx:before:swap", (event) => {
+    if (!new URL(event.detail.ctx.response.raw.url, location).pathname.endsWith("/login/")) return;
+    event.preventDefault();
     // A reload would lose what was typed.
     const dialog = document.getElementById("dialog");
     const isTyped = [...document.querySelectorAll("textarea")].some((field) => field.value && field.offsetParent);
@@ -48,26 +51,23 @@
     else if (dialog) sayInDialog(dialog, "Nothing was done: your login has ended. Log in again in another tab, then send this once more.");
   });
   // A login in another tab gives the browser a new token.
-  document.addEventListener("htmx:configRequest", ({ detail: { parameters } }) => {
+  document.addEventListener("htmx:config:request", ({ detail: { ctx } }) => {
     // The site's own HTTPS has a cookie of another name: config/server/https_cookies.py.
     const ofHttps = location.protocol === "https:" && document.cookie.match(/(?:^|; )__Secure-csrftoken=(\w+)/);
     const token = ofHttps || document.cookie.match(/(?:^|; )csrftoken=(\w+)/);
-    if (token && parameters.csrfmiddlewaretoken) parameters.csrfmiddlewaretoken = token[1];
+    if (token && ctx.request.body.has("csrfmiddlewaretoken")) ctx.request.body.set("csrfmiddlewaretoken", token[1]);
   });
   // A question for confirmation then comes with 200, which the browser does not log: config/shared/pages/not_done.py.
   document.addEventListener("formdata", ({ formData }) => {
     if (formData.has("form_token")) formData.set("shows_questions", "1");
   });
-  document.addEventListener("htmx:configRequest", ({ detail: { parameters } }) => {
-    if (parameters.form_token) parameters.shows_questions = "1";
-  });
   // A dialog that did nothing comes back with this status, and says why.
   const NOT_DONE = 422;
-  document.addEventListener("htmx:beforeSwap", ({ detail }) => {
-    const isDialog = detail.xhr.status === NOT_DONE && detail.xhr.responseText.includes('id="dialog"');
-    if (!isDialog) return;
-    detail.shouldSwap = true;
-    detail.isError = false;
+  const isRefusingDialog = ({ response, text }) => response.status === NOT_DONE && text.includes('id="dialog"');
+  const hasFailed = (ctx) => ctx.response.status >= 400 && !isRefusingDialog(ctx);
+  // htmx would put an error's page in the place of the part.
+  document.addEventListener("htmx:before:swap", (event) => {
+    if (hasFailed(event.detail.ctx)) event.preventDefault();
   });
   // A dialog that got no answer, or a refusal, must not look as if nothing had been asked.
   function tellInDialog(dialog, status) {
@@ -86,17 +86,18 @@
     said.scrollIntoView({ block: "center" });
   }
   // Numbers that stopped coming are old; the page must say so rather than look healthy.
-  for (const name of ["htmx:sendError", "htmx:responseError", "htmx:timeout"]) {
-    document.addEventListener(name, (event) => {
-      const { target, xhr } = event.detail;
-      if (target?.id === "dialog") tellInDialog(target, xhr?.status < 500 ? xhr.status : 0);
-      else target?.classList.add("az-stale");
-    });
+  function tellOfFailure(target, status) {
+    if (target?.id === "dialog") tellInDialog(target, status < 500 ? status : 0);
+    else target?.classList.add("az-stale");
   }
-  document.addEventListener("htmx:afterSwap", (event) => event.detail.target?.classList.remove("az-stale"));
+  document.addEventListener("htmx:error", ({ detail: { ctx } }) => tellOfFailure(ctx?.target, 0));
+  document.addEventListener("htmx:response:error", ({ detail: { ctx } }) => {
+    if (hasFailed(ctx)) tellOfFailure(ctx.target, ctx.response.status);
+  });
+  document.addEventListener("htmx:after:swap", ({ detail: { ctx } }) => ctx.target.classList.remove("az-stale"));
 
   // A file stays chosen when its dialog comes back, but the box beside it is new.
-  document.addEventListener("htmx:afterSettle", () => {
+  document.addEventListener("htmx:after:swap", () => {
     for (const field of document.querySelectorAll("input[type=file][hx-preserve]")) {
       const box = field.closest("label")?.querySelector("input[type=text]");
       if (box && field.files.length) box.value = field.files[0].name;
@@ -115,23 +116,23 @@
       htmx.process(old);
     }
   }
-  document.addEventListener("htmx:beforeSwap", ({ detail }) => {
-    const part = detail.target;
+  document.addEventListener("htmx:before:swap", (event) => {
+    const { target: part, text } = event.detail.ctx;
     // A click is lost if its button is replaced before it is let go.
-    if (part?.matches("[hx-trigger^=every]:active")) detail.shouldSwap = false;
-    if (!detail.shouldSwap || !part?.matches("[data-list]")) return;
-    const page = new DOMParser().parseFromString(detail.serverResponse, "text/html");
+    if (part?.matches("[hx-trigger^=every]:active")) event.preventDefault();
+    if (event.defaultPrevented || !part?.matches("[data-list]")) return;
+    const page = new DOMParser().parseFromString(text, "text/html");
     document.getElementById("totals")?.replaceWith(page.getElementById("totals"));
     const [rows, fresh] = [rowsIn(part), rowsIn(page)];
     const isInUse = part.querySelector("input:checked, :focus-visible, :active") || document.getElementById("dialog")?.offsetParent;
     if (!isInUse && [...rows.keys()].join() !== [...fresh.keys()].join()) return;
-    detail.shouldSwap = false;
+    event.preventDefault();
     part.classList.remove("az-stale");
     for (const [key, row] of rows) renewRow(row, fresh.get(key));
   });
   // Unfold sets up a list's boxes only when the page loads. It never lets go of them, so a new list waits for its first click.
-  document.addEventListener("htmx:afterSwap", ({ target: list }) => {
-    const boxes = list.matches("[data-list]") ? list.querySelectorAll("tr input.action-select") : [];
+  document.addEventListener("htmx:after:settle", ({ target: list }) => {
+    const boxes = list.matches?.("[data-list]") ? list.querySelectorAll("tr input.action-select") : [];
     if (boxes.length) list.addEventListener("click", () => Actions(boxes, { parent: list }), { capture: true, once: true });
   });
 
@@ -139,14 +140,15 @@
   let walked = null;
   const addressOf = (link) => link.getAttribute("hx-get") ?? link.getAttribute("href");
   const linksTo = (part, address) => [...(part?.querySelectorAll("a[href]") ?? [])].filter((link) => addressOf(link) === address);
-  document.addEventListener("htmx:beforeSwap", ({ detail: { target, shouldSwap } }) => {
-    if (!shouldSwap) return;
+  document.addEventListener("htmx:before:swap", (event) => {
+    if (event.defaultPrevented) return;
+    const { target } = event.detail.ctx;
     const focused = document.activeElement;
     if (!target?.getAttribute("hx-trigger")?.startsWith("every") || !target.contains(focused) || !focused.matches("a[href]")) return;
     const address = addressOf(focused);
     walked = { part: target.id, address, place: linksTo(target, address).indexOf(focused) };
   });
-  document.addEventListener("htmx:afterSettle", () => {
+  document.addEventListener("htmx:after:swap", () => {
     if (walked) linksTo(document.getElementById(walked.part), walked.address)[walked.place]?.focus({ preventScroll: true });
     walked = null;
   });
@@ -165,13 +167,12 @@
     },
     true,
   );
-  document.addEventListener("htmx:afterSettle", ({ detail: { target, xhr } }) => {
-    if (target?.id !== "command-results") return;
-    found = new URL(xhr.responseURL).searchParams.get("s");
-    const first = target.querySelector("li a");
-    if (first) Alpine.$data(target).currentIndex = 1;
-    if (first && isAwaited) first.click();
-    if (!first && found.trim()) target.innerHTML = '<p class="az-empty" role="status">Nothing found</p>';
+  document.addEventListener("htmx:after:swap", ({ detail: { ctx } }) => {
+    if (ctx.target.id !== "command-results") return;
+    found = new URL(ctx.response.raw.url).searchParams.get("s");
+    const first = ctx.target.querySelector("li a");
+    Alpine.$data(ctx.target).currentIndex = first ? 1 : 0;
+    if (first && isAwaited) location.assign(first.href);
   });
 
   // A page that asks is answered once, however often its button is pressed; coming back to it asks anew.
@@ -232,34 +233,33 @@
     for (const icon of document.querySelectorAll(".material-symbols-outlined:not([aria-hidden], [aria-label])"))
       icon.setAttribute("aria-hidden", "true");
     document.getElementById("main")?.setAttribute("role", "main");
-    // Unfold calls everything that scrolls "scrollable content".
-    document.querySelector("#changelist-filter [role=region]")?.setAttribute("aria-label", "Filters");
     document.getElementById("searchbar-submit")?.setAttribute("aria-label", "Search");
     document.querySelector('a[href="/admin/"]:has(> .material-symbols-outlined)')?.setAttribute("aria-label", "Home");
     document.querySelector('a[href="#"][x-on\\:click^="showActions"]')?.setAttribute("aria-label", "Actions");
   }
 
   let opener = null;
-  document.addEventListener("htmx:beforeRequest", (event) => {
-    if (event.detail.target?.id === "modal-content") opener = event.detail.elt;
+  document.addEventListener("htmx:before:request", ({ detail: { ctx } }) => {
+    if (ctx.target?.id === "modal-content") opener = ctx.sourceElement;
   });
   // A dialog that has saved loads the page again. The keyboard then goes on where the dialog was opened.
   let openerId = "";
-  document.addEventListener("htmx:beforeRequest", ({ detail: { target, elt } }) => {
-    if (target?.id === "modal-content" && !target.contains(elt)) openerId = elt.id;
+  document.addEventListener("htmx:before:request", ({ detail: { ctx } }) => {
+    if (ctx.target?.id === "modal-content" && !ctx.target.contains(ctx.sourceElement)) openerId = ctx.sourceElement.id;
   });
-  document.addEventListener("htmx:beforeOnLoad", ({ detail: { xhr } }) => {
-    if (openerId && xhr.getResponseHeader("HX-Refresh")) sessionStorage.setItem("opener", openerId);
+  document.addEventListener("htmx:after:request", ({ detail: { ctx } }) => {
+    if (openerId && ctx.hx.refresh) sessionStorage.setItem("opener", openerId);
   });
   addEventListener("load", () => {
     const id = sessionStorage.getItem("opener");
     sessionStorage.removeItem("opener");
     if (id) document.getElementById(id)?.focus();
   });
-  document.addEventListener("htmx:afterSettle", (event) => {
+  document.addEventListener("htmx:after:settle", ({ target }) => {
     nameForScreenReaders();
     countDown();
-    if (event.detail.target?.id === "modal-content" || event.detail.target?.id === "dialog") {
+    if (target.id === "modal-content" || target.id === "dialog") {
+      Alpine.$data(target).openModal = true;
       const dialog = document.getElementById("dialog");
       whenShown(dialog, (observer) => {
         observer.disconnect();
@@ -270,24 +270,29 @@
   });
   document.addEventListener("keydown", (event) => {
     const dialog = document.getElementById("dialog");
-    if (!dialog || dialog.offsetParent === null) return;
-    if (event.key === "Escape") {
-      // A live part may have replaced the button meanwhile.
-      if (opener && !opener.isConnected) [opener] = linksTo(document, addressOf(opener));
-      opener?.focus();
-    } else if (event.key === "Tab") {
-      const stops = [...dialog.querySelectorAll("a[href], button, input:not([type=hidden]), select, textarea")];
-      const first = stops[0],
-        last = stops[stops.length - 1];
-      if (event.shiftKey && document.activeElement === first) {
-        last.focus();
-        event.preventDefault();
-      } else if (!event.shiftKey && document.activeElement === last) {
-        first.focus();
-        event.preventDefault();
-      }
-    }
+    if (event.key !== "Escape" || !dialog?.offsetParent) return;
+    // A live part may have replaced the button meanwhile.
+    if (opener && !opener.isConnected) [opener] = linksTo(document, addressOf(opener));
+    opener?.focus();
   });
+
+  // Unfold keeps the state of a page in what its function `theme` returns. Two of its habits are changed here.
+  function pageState(...given) {
+    const state = theme(...given);
+    const bindings = state.themeBindings;
+
+    // It would close the side bar on a laptop of 1280 pixels, and on a phone whenever a live part changes its height.
+    delete bindings["x-resize.window"];
+    const startsOpen = state.sidebarOpen;
+    state.sidebarOpen = startsOpen();
+    matchMedia("(min-width: 1280px)").addEventListener("change", () => (Alpine.$data(document.body).sidebarOpen = startsOpen()));
+
+    // Its shortcuts also act while somebody picks from a list by typing. Only the one that the search field shows is kept.
+    const onKey = bindings["x-on:keydown.window"];
+    bindings["x-on:keydown.window"] = (event) => event.key === "/" && onKey(event);
+    return state;
+  }
+  document.addEventListener("alpine:init", () => Alpine.data("theme", pageState));
 
   document.addEventListener("DOMContentLoaded", () => {
     nameForScreenReaders();

@@ -47,16 +47,15 @@ const polls = (() => {
 
   // The parts that htmx fetches "every" few seconds.
   const ofParts = new BackOff();
-  const isPoll = ({ elt }) => elt.getAttribute("hx-trigger")?.startsWith("every");
-  document.addEventListener("htmx:configRequest", (event) => {
-    if (!isPoll(event.detail)) return;
-    Object.assign(event.detail.headers, HEADERS);
+  const isPoll = ({ sourceElement }) => sourceElement.getAttribute("hx-trigger")?.startsWith("every");
+  document.addEventListener("htmx:config:request", (event) => {
+    if (!isPoll(event.detail.ctx)) return;
+    Object.assign(event.detail.ctx.request.headers, HEADERS);
     if (ofParts.left) event.preventDefault();
   });
-  document.addEventListener("htmx:afterRequest", ({ detail }) => {
-    // A part that has replaced itself is gone, and the event comes from its parent.
-    if (!isPoll(detail.requestConfig)) return;
-    if (detail.xhr.status === 503) ofParts.fail(1000, detail.xhr.getResponseHeader("Retry-After"));
+  document.addEventListener("htmx:after:request", ({ detail: { ctx } }) => {
+    if (!isPoll(ctx)) return;
+    if (ctx.response.status === 503) ofParts.fail(1000, ctx.response.headers.get("Retry-After"));
     else ofParts.reset();
   });
 

@@ -347,16 +347,14 @@ class TimeChangeForm(ActionForm):
 
 
 def _preview_attributes(address: str) -> dict[str, str]:
-    """Return what HTMX needs. A field would otherwise inherit the form's target, and replace the whole dialog."""
+    """Return what HTMX needs to show the consequences while somebody types."""
     return {
         "hx-get": f"{address}?preview=1",
         "hx-trigger": "input delay:400ms",
-        "hx-include": "closest form",
-        "hx-params": "not csrfmiddlewaretoken,reason,opened",
+        # The values go into the address, where the token and the reason do not belong.
+        "hx-include": "form:has(#consequences) [name]:not(button, [name=csrfmiddlewaretoken], [name=reason], [name=opened])",
         "hx-target": "#consequences",
         "hx-select": "#consequences > *",
-        "hx-swap": "innerHTML",
         # In turn, so that an older answer cannot replace a newer one.
         "hx-sync": "#consequences:queue last",
-        "hx-disabled-elt": "unset",
     }

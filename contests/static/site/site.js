@@ -220,8 +220,8 @@
   }
 
   // The login has ended, and the contest is not public: the page keeps what it shows and what was typed.
-  document.addEventListener("htmx:beforeSwap", ({ detail }) => {
-    if (new URL(detail.xhr.responseURL).pathname === "/login") detail.shouldSwap = false;
+  document.addEventListener("htmx:before:swap", (event) => {
+    if (new URL(event.detail.ctx.response.raw.url).pathname === "/login") event.preventDefault();
   });
   // While the server cannot be reached, the page says since when it is old.
   document.addEventListener("assize:connected", () => document.getElementById("offline")?.toggleAttribute("hidden", true));

@@ -68,10 +68,10 @@ def test_a_refresh_that_arrives_during_a_click_does_not_lose_it(visit, log_in):
     refreshes = []
 
     def press_during_refresh(route):
-        if route.request.headers.get("hx-trigger") == "problem-list" and not refreshes:
+        if route.request.headers.get("hx-source", "").endswith("#problem-list") and not refreshes:
             refreshes.append(route)
             page.mouse.down()
-            page.evaluate("addEventListener('htmx:afterOnLoad', () => window.hasArrived = true)")
+            page.evaluate("addEventListener('htmx:finally:request', () => window.hasArrived = true)")
         route.continue_()
 
     page.route("**/admin/**", press_during_refresh)

@@ -22,7 +22,7 @@ PAUSES = """(random) => {
 }"""
 POLL_A_PART = """() => {
     window.wasReset = false;
-    polls.BackOff.prototype.reset = () => (wasReset ||= window.event?.type === "htmx:afterRequest");
+    polls.BackOff.prototype.reset = () => (wasReset ||= window.event?.type === "htmx:after:request");
     document.body.insertAdjacentHTML("beforeend", '<div hx-get="/part" hx-trigger="every 50ms" hx-swap="outerHTML"></div>');
     htmx.process(document.body);
 }"""

@@ -26,7 +26,6 @@ def ask(page, *acts):
     for act in acts:
         page.locator(f"a[hx-get$='/{act}/']:visible").last.click()
         page.locator(f"#dialog form[action$='/{act}/']").wait_for()
-        page.locator(".htmx-settling").wait_for(state="detached")
     return page.get_by_role("dialog")
 
 

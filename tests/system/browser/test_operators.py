@@ -10,7 +10,7 @@ from judging import queue
 from judging.models import Job
 from judging.queue import Report
 from runners.models import Runner, RunnerState
-from tests.support.browser import PHONE
+from tests.support.browser import LAPTOP, PHONE
 from tests.system.browser.asking import asked
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
@@ -123,7 +123,7 @@ def test_a_dialog_is_reached_by_the_keyboard_alone(visit, log_in, scene):
 SETTLED_WHILE_TYPING = """field => new Promise(done => {
   field.focus();
   const target = document.getElementById("dialog");
-  target.dispatchEvent(new CustomEvent("htmx:afterSettle", { bubbles: true, detail: { target } }));
+  target.dispatchEvent(new CustomEvent("htmx:after:settle", { bubbles: true }));
   setTimeout(() => done(document.activeElement === field), 70);
 })"""
 
@@ -336,3 +336,49 @@ def test_an_open_list_does_not_call_a_lease_overdue(visit, log_in, scene):
 
     page.get_by_text("lease: renewed or ended").first.wait_for()
     assert page.locator(".az-over").count() == 0
+
+
+def test_a_related_row_is_added_without_leaving_the_form(visit, log_in, scene):
+    page = visit()
+    log_in(page, "/admin/contests/participant/add/")
+
+    page.locator(".field-user").get_by_text("more_vert").click()
+    page.get_by_role("link", name="Add another user").click()
+    form = page.frame_locator("#modal-content iframe")
+    form.get_by_label("Username").fill("heron")
+    for field in ("#id_password1", "#id_password2"):
+        form.locator(field).fill("seven otters swim")
+    form.get_by_role("button", name="Save").click()
+
+    page.locator("#id_user option:checked", has_text="heron").wait_for(state="attached")
+    page.locator("#modal-content").wait_for(state="hidden")
+
+
+GROW = """() => new Promise((done) => {
+  document.getElementById("content").style.height = "5000px";
+  setTimeout(done, 200);
+})"""
+
+
+@pytest.mark.parametrize("size", [LAPTOP, PHONE], ids=["laptop", "phone"])
+def test_the_side_bar_stays_open_when_the_page_grows(visit, log_in, size):
+    page = visit(size)
+    log_in(page)
+    if size == PHONE:
+        page.get_by_role("button", name="Show or hide the side bar").click()
+
+    page.evaluate(GROW)
+
+    assert page.locator("#nav-sidebar").is_visible()
+
+
+def test_a_letter_that_picks_an_action_is_no_shortcut(visit, log_in, scene):
+    page = visit()
+    log_in(page, "/admin/judging/job/")
+    page.locator("tbody input.action-select").first.check()
+
+    page.get_by_label("Select action to run").press("f")
+    page.keyboard.press("/")
+
+    page.locator("#searchbar:focus").wait_for()
+    assert page.locator("#changelist-filter").is_hidden()

@@ -64,7 +64,6 @@ def make_contest(page):
     dialog.locator("input[type=file]").set_input_files({"name": "teams.csv", "mimeType": "text/csv", "buffer": b"Team,Login\nOwls,owls\n"})
     answer(dialog, "Go on")
     dialog.get_by_text("Nothing is saved yet").wait_for()
-    page.locator(".htmx-settling").first.wait_for(state="detached")
     dialog.get_by_role("button", name="Save").click()
     return dialog.locator("dt:text-is('Password') + dd").inner_text()
 

@@ -55,7 +55,6 @@ class Reader:
         control.wait_for()
         # A button does nothing before the page's scripts have seen it. No person is that fast.
         control.page.wait_for_load_state()
-        control.page.locator(".htmx-settling").first.wait_for(state="detached")
         has_touch_screen = control.page.evaluate("navigator.maxTouchPoints > 0")
         if has_touch_screen:
             control.tap()

@@ -137,8 +137,6 @@ def test_a_fallback_judges_through_a_power_cut_and_the_account_says_so(site, vis
     page.get_by_text("Choose a fallback").click()
     choice = page.get_by_label("Fallback pool")
     choice.wait_for()
-    # htmx listens to the choice only 20 ms after the dialog appears. No person is that fast.
-    page.locator(".htmx-settling").first.wait_for(state="detached")
     choice.select_option("spare")
     expect(page.locator("#dialog")).to_contain_text("If lab fails, spare has 6 runners.")
     with page.expect_navigation():
