@@ -116,7 +116,7 @@ def test_the_role_administrator_downloads_and_that_is_on_record(administrator, c
 
     entry = LogEntry.objects.get(user=administrator)
     assert entry.change_message == f"Downloaded the backup {NAME}."
-    assert "head downloaded a backup" in words(client.get(PAGE, HTTP_HX_TARGET="last-backup"))
+    assert "head downloaded a backup" in words(client.get(PAGE, HTTP_HX_TARGET="div#last-backup"))
 
 
 def test_the_administrator_of_one_organizer_gets_no_backup(administrator, client):
