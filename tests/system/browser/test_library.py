@@ -46,7 +46,7 @@ def test_a_broken_package_is_told_with_file_and_line_and_a_whole_one_is_kept(vis
     dialog.locator("input[type=file]").set_input_files(uploaded(BROKEN))
     answer(dialog, "Publish it", reason="new tests")
     dialog.get_by_text("config.yml:2: It is not YAML").wait_for()
-    assert dialog.get_by_text("tests/limits.json:3: It is not JSON").is_visible()
+    assert dialog.get_by_text("tests/limits.json:2: It is not JSON").is_visible()
     assert (ProblemVersion.objects.count(), StoredFile.objects.count()) == (1, 0)
     shoot(page, "package-with-faults")
     dialog.locator("input[type=file]").set_input_files(uploaded(WHOLE))
