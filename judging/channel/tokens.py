@@ -108,6 +108,7 @@ def push_of(text: str) -> Push | None:
     return Push(f"user:{account}", problem) if site.organization_of(user) in {None, row.organization} else None
 
 
-def _key() -> bytes:
+def _key() -> jwt.Key:
     """A key of its own, so that no signature of another kind passes for one of these."""
-    return hmac.digest(settings.SECRET_KEY.encode(), b"assize channel package pull", "sha256")
+    secret = hmac.digest(settings.SECRET_KEY.encode(), b"assize channel package pull", "sha256")
+    return jwt.Key.from_secret(secret, ALGORITHM)
