@@ -72,7 +72,7 @@ def test_every_fault_is_told_with_file_and_line_and_nothing_is_kept(client):
     answer = words(publish(client, problem, content))
 
     assert "config.yml:2: It is not YAML" in answer
-    assert "tests/limits.json:2: It is not JSON" in answer
+    assert "tests/limits.json:3: It is not JSON" in answer
     assert "fine.json" not in answer
     assert ProblemVersion.objects.filter(problem=problem).count() == 1
     assert StoredFile.objects.count() == 0

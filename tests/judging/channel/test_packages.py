@@ -128,8 +128,8 @@ def test_a_token_dies_with_its_job(channel_site, told, end):
     if end == "finished":
         told["wire"].ask("running")
         told["wire"].ask("completed", job=told["uuid"], results=ACCEPTED)
-        # An outcome is acknowledged before it ends the job. The next answer comes after both.
-        told["wire"].ask("heartbeat")
+        # An outcome is acknowledged before it ends the job.
+        until(lambda: stored(told["uuid"]).state != "running")
     else:
         queue.cancel(UUID(told["uuid"]), by=OPERATOR, reason="a wrong problem")
 
