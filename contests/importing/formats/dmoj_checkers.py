@@ -14,6 +14,7 @@ from contests.importing.formats.programs import SHIPPED, compare_by_lines, famil
 from contests.importing.formats.shipped.dmoj_python import OFFERED
 from contests.importing.formats.source import Source, Unconvertible, mapping, number, sequence
 from runners.agent.packages.icpc.validators import TEAM_SOURCE
+from runners.agent.packages.python_2 import STRICT_GRAMMAR
 from runners.agent.rules.findings import listed
 
 PROTOCOLS: dict[str, Protocol] = {"default": "dmoj", "testlib": "testlib", "coci": "coci", "cms": "cms"}
@@ -118,7 +119,7 @@ def _python(path: Path, args: Settings, source: Source, *, key: str) -> Checking
     if path.stat().st_size > MAX_PYTHON_KB << 10:
         raise Unconvertible(f"{where} is larger than {MAX_PYTHON_KB} KB.")
     try:
-        nodes = list(ast.walk(ast.parse(path.read_bytes())))
+        nodes = list(ast.walk(ast.parse(path.read_bytes(), feature_version=STRICT_GRAMMAR)))
     except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
         raise Unconvertible(f"{where} is not Python 3: {error}") from error
     if lacking := sorted({name for node in nodes for name in _lacking(node)}):

@@ -13,6 +13,7 @@ from contests.importing.formats.problem import Files, Problem
 from contests.importing.formats.programs import COMPILERS, HEADERS, family_of, mentions, shipped
 from contests.importing.formats.source import MAX_TEXT_MB, Source, Unconvertible
 from runners.agent.packages.features import JAVA_STARTER, OUTPUT_FILE, OWN_HEADERS
+from runners.agent.packages.python_2 import STRICT_GRAMMAR
 
 GRADER_LANGUAGES = {"c": "C", "cpp": "C++", "java": "Java", "python": "Python"}
 JAVA_ENTRY = "Main.java"
@@ -110,7 +111,7 @@ def _warn_of_syntax_errors(graders: Iterable[Path], source: Source) -> None:
     for path in graders:
         try:
             with path.open("rb") as file, warnings.catch_warnings(action="ignore"):
-                ast.parse(file.read(MAX_TEXT_MB << 20))
+                ast.parse(file.read(MAX_TEXT_MB << 20), feature_version=STRICT_GRAMMAR)
         except SyntaxError as error:
             text = "The grader {files} does not compile as Python 3, "
             text += "so no program in Python can pass: {detail}"

@@ -6,6 +6,8 @@ import warnings
 OLD_BUILTINS = frozenset({"raw_input", "xrange"})
 FALLBACK_NAMES = frozenset({"NameError", "input", "range"})
 """A handler with one of these names is there for Python 3."""
+STRICT_GRAMMAR = (3, 13)
+"""The last one that refuses Python 2's `except ValueError, error:`. Later ones take `error` for a second exception."""
 
 
 def needs_python_2(source: str) -> bool:

@@ -78,7 +78,7 @@ def test_a_grader_in_java_may_only_miss_the_teams_class(error, state):
     assert wrong_programs.outcome(name, result, text.encode())[0] == state
 
 
-@pytest.mark.parametrize(("line", "is_warned"), [("print(1)", False), ("print 1", True)])
+@pytest.mark.parametrize(("line", "is_warned"), [("print(1)", False), ("print 1", True), ("try: pass\nexcept ValueError, e: pass", True)])
 def test_a_grader_in_python_is_parsed(tmp_path, line, is_warned):
     _, notes = converted(tmp_path, cms() | {"sol/grader.py": f"import total\n{line}\n"})
 
