@@ -44,13 +44,19 @@ def system_view(sees: Sequence[str], bwrap: str) -> list[str]:
             view += ["--ro-bind", str(path), f"{SYSTEM}{path}"]
     # A link and not mounts: every box copies all mounts, and reads their list several times.
     view += ["--symlink", f"{SYSTEM}/etc", "/etc"]
-    for path in (path for pattern in (NEWER_GCC, *sees) for path in sorted(Path("/").glob(pattern.lstrip("/")))):
+    # Without `bin` it is an archive, a build's folder or a link that leads nowhere.
+    compilers = [tools.parent for tools in _matching(f"{NEWER_GCC}/bin")]
+    for path in compilers + [path for pattern in sees for path in _matching(pattern)]:
         view += ["--ro-bind", str(path), f"{SYSTEM}{path}"]
     for name in DEVICES:
         view += ["--dev-bind", f"/dev/{name}", f"{SYSTEM}/dev/{name}"]
     for name, target in DEVICE_LINKS.items():
         view += ["--symlink", f"/proc/self/fd{target}", f"{SYSTEM}/dev/{name}"]
     return [*view, "--symlink", HOME, f"{SYSTEM}/tmp", "--remount-ro", "/"]
+
+
+def _matching(pattern: str) -> list[Path]:
+    return sorted(Path("/").glob(pattern.lstrip("/")))
 
 
 def _programs(top: str) -> list[str]:
