@@ -6,6 +6,7 @@ umask 022
 PATH=$PATH:/usr/local/bin:/usr/sbin
 
 USAGE="Usage: sh install-server.sh NAME [--own-authority], with a name such as judge.example.org"
+PREFIX=/opt/assize-server
 deploy=$(dirname "$(readlink -f "$0")")
 host=${1:-}
 
@@ -18,6 +19,23 @@ secret() {
   python3 -c 'import secrets; print(secrets.token_hex(32))'
 }
 
+install_package() {
+  "$PREFIX/bin/pip" install --quiet --constraint "$deploy/../../requirements.txt" "$deploy/../..[openid]"
+}
+
+# An environment of another Python cannot be upgraded. It is kept until the new one is complete.
+replace_environment() {
+  mkdir -p $PREFIX
+  [ -e $PREFIX.old ] || mv $PREFIX $PREFIX.old
+  if PATH=/usr/local/bin:/usr/bin python3.15 -m venv --clear $PREFIX && install_package; then
+    rm -r $PREFIX.old
+  else
+    rm -rf $PREFIX
+    mv $PREFIX.old $PREFIX
+    refuse "The installation failed. If an earlier version was here, start it again with: systemctl start assize"
+  fi
+}
+
 install_program() {
   apt-get update
   DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ca-certificates caddy cron postgresql python3-venv wget
@@ -25,9 +43,7 @@ install_program() {
   install -d -o assize -g assize -m 0700 /var/lib/assize /var/backups/assize
   sh "$deploy/install-python.sh"
   [ ! -e /etc/systemd/system/assize.service ] || systemctl stop assize
-  # An environment of another Python cannot be upgraded. One of this Python keeps what the operator added.
-  [ -e /opt/assize-server/bin/pip3.15 ] || PATH=/usr/local/bin:/usr/bin python3.15 -m venv --clear /opt/assize-server
-  /opt/assize-server/bin/pip install --quiet --constraint "$deploy/../../requirements.txt" "$deploy/../..[openid]"
+  if [ -e $PREFIX/bin/pip3.15 ]; then install_package; else replace_environment; fi
   install "$deploy/assize.sh" /usr/local/bin/assize
 }
 
