@@ -1,6 +1,7 @@
 """The stored data of each release, and databases of their own to upgrade it in."""
 
 import os
+import re
 import zipfile
 from contextlib import contextmanager
 from pathlib import Path
@@ -123,7 +124,8 @@ def schema():
     """Return all that `migrate` makes, but for the order of columns."""
     with connection.cursor() as cursor:
         cursor.execute(SCHEMA)
-        return {line for (line,) in cursor.fetchall()}
+        # `login_key` lists the letters that Python knew when the database was made, and each Python knows more.
+        return {re.sub(r"decode\('[0-9a-f]+', 'hex'\)", "LETTERS", line) for (line,) in cursor.fetchall()}
 
 
 def rows():

@@ -187,7 +187,8 @@ print(json.dumps({name: resource.getrlimit(getattr(resource, "RLIMIT_" + name))[
     assert limits["CPU"] > 15, "a disturbed run may take half its limit more"
     assert limits["FSIZE"] > 1 << 20, "too much output must show"
     assert limits["STACK"] == min(64 << 20, inherited("RLIMIT_STACK"))
-    assert limits["AS"] == limits["DATA"] == resource.RLIM_INFINITY
+    # Python writes "unlimited" as -1 up to 3.14, and the box has the system's Python.
+    assert limits["AS"] == limits["DATA"] in {-1, resource.RLIM_INFINITY}
     assert limits["NOFILE"] == 4096
 
 
@@ -424,7 +425,8 @@ for place in ('root', 'cwd', 'fd'):
     first, top, found, *rest = run(code, cpu_ms=20_000).text.splitlines()
 
     assert (first, found, set(rest)) == ("False []", "[]", {"False"})
-    assert not {"home", "root", "var", "srv", "work", "mnt", "opt"} & set(top.split())
+    assert not {"home", "root", "var", "srv", "work", "mnt"} & set(top.split())
+    assert run("import glob; print(set(glob.glob('/opt/*')) - set(glob.glob('/opt/gcc*')))").text == "set()\n"
 
 
 UNSEEN = ["/etc/shadow", "/etc/passwd", "/root", "/home", "/var", "/sys", "/dev/mem", "/dev/kmsg", "/dev/vda", "/dev/fuse"]

@@ -19,7 +19,7 @@ from runners.agent.programs.cache import Cache
 from runners.agent.programs.tools import Tools
 from runners.agent.rules.judgement import RunLimits
 from runners.agent.rules.language_table import known_language, languages
-from runners.agent.rules.languages import find_toolchains
+from runners.agent.rules.languages import find_toolchains, tool_path
 from runners.agent.sandbox.memfd import Blob
 from runners.agent.sandbox.running import VesselBox
 from runners.agent.worker import agent  # noqa: F401 - it loads every kind of job
@@ -184,7 +184,7 @@ def judge(job):
 @first_in_gate(
     ("language", "command", "number", "result"),
     [
-        ("java", "/usr/bin/java -cp . Main", does.DEEP, "42"),
+        ("java", f"{tool_path('java')} -cp . Main", does.DEEP, "42"),
         ("python3", "python3 Main.py", does.RIGHT, "42"),
         ("python3", "sh -c 'python3 Main.py'", does.RIGHT, "42"),
         ("java", "java Main", does.RIGHT, "42"),
