@@ -75,8 +75,8 @@ def is_archive(source: Path | IO[bytes]) -> bool:
     """Return whether this is a ZIP file at all. Leaves a stream at its beginning."""
     try:
         return zipfile.is_zipfile(source)
-    except zipfile.BadZipFile:
-        return True  # one part of a split archive: `open_archive` says so
+    except (zipfile.BadZipFile, ValueError):
+        return True  # one part of a split archive, or one whose list lies before its beginning: `open_archive` says so
     finally:
         if not isinstance(source, Path):
             source.seek(0)

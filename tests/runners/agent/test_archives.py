@@ -16,7 +16,7 @@ from runners.agent.errors import Invalid
 from runners.agent.packages import archive
 from runners.agent.packages.archive import unpack
 from runners.agent.packages.formats import look_over
-from runners.agent.packages.zip_reader import Archive
+from runners.agent.packages.zip_reader import Archive, BadArchive, is_archive, open_archive
 from tests.support.levels import first_in_gate
 
 pytestmark = pytest.mark.quick
@@ -243,3 +243,16 @@ def test_an_entry_without_a_name_is_a_fault_and_no_crash():
     said = look_over(io.BytesIO(raw), "standard-io@1")
     assert said is not None
     assert said.faults
+
+
+def test_a_list_that_would_begin_before_the_archive_is_damage():
+    stream = io.BytesIO()
+    with zipfile.ZipFile(stream, "w") as made:
+        made.writestr("a", "1")
+    # The size of the list of entries stands ten bytes before the end.
+    stream.seek(-10, io.SEEK_END)
+    stream.write(struct.pack("<I", 1 << 29))
+
+    assert is_archive(stream)
+    with pytest.raises(BadArchive, match="damaged"), open_archive(stream):
+        pass
