@@ -3,6 +3,7 @@
 import contextlib
 import os
 import shutil
+import sys
 import tempfile
 from pathlib import Path
 
@@ -44,7 +45,8 @@ def anybody(tmp_path):
 @pytest.fixture
 def readable():
     """A copy of the agent that everybody may read, with a Python that everybody may run."""
-    python = shutil.which("python3", path="/usr/bin")
+    # The compiled libraries fit only this Python. Its links may lead through root's home.
+    python = os.path.realpath(sys.executable)
     place = Path(tempfile.gettempdir()) / f"assize-agent-test-{os.getpid()}"
     shutil.copytree(ROOT / "runners" / "agent", place / "runners" / "agent", ignore=shutil.ignore_patterns("__pycache__"))
     (place / "runners" / "__init__.py").touch()

@@ -453,8 +453,8 @@ def test_the_search_is_about_the_contest_of_the_page_on_which_it_is_open(client,
         ("team blue", "#17 Blue • Team, Finals"),
         ("problem A", "• Problem, Finals"),
         ("machine judge-04", "judge-04 • Runner"),
-        ("team 1", "No results"),
-        ("problem Z", "No results"),
+        ("team 1", "Nothing found"),
+        ("problem Z", "Nothing found"),
     ],
 )
 def test_the_search_understands_what_people_say_on_the_radio(client, running, said, meant):

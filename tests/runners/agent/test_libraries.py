@@ -55,7 +55,7 @@ def own_cpp(folder):
     """Return a C++ with copies of its headers and of a static library."""
     needs.languages("cpp")
     shown = subprocess.run(["g++", "-xc++", "-E", "-v", "-"], input="", capture_output=True, text=True, check=True).stderr
-    originals = [line.strip() for line in shown.splitlines() if line.startswith(" /") and "/c++/" in line and " -" not in line]
+    originals = [line.strip() for line in shown.splitlines() if line.startswith(" /") and "/c++" in line and " -" not in line]
     flags = ["-nostdinc++", f"-L{folder}"]
     for number, original in enumerate(originals):
         flags += ["-isystem", str(shutil.copytree(original, folder / str(number)))]
