@@ -45,8 +45,10 @@ def system_view(sees: Sequence[str], bwrap: str) -> list[str]:
     # A link and not mounts: every box copies all mounts, and reads their list several times.
     view += ["--symlink", f"{SYSTEM}/etc", "/etc"]
     # Without `bin` it is an archive, a build's folder or a link that leads nowhere.
-    compilers = [tools.parent for tools in _matching(f"{NEWER_GCC}/bin")]
-    for path in compilers + [path for pattern in sees for path in _matching(pattern)]:
+    shown = [tools.parent for tools in _matching(f"{NEWER_GCC}/bin")]
+    for pattern in sees:
+        shown += _matching(pattern)
+    for path in shown:
         view += ["--ro-bind", str(path), f"{SYSTEM}{path}"]
     for name in DEVICES:
         view += ["--dev-bind", f"/dev/{name}", f"{SYSTEM}/dev/{name}"]
