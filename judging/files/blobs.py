@@ -6,7 +6,7 @@ import hashlib
 import os
 import shutil
 import tempfile
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from datetime import datetime, timedelta
 from pathlib import Path
@@ -31,8 +31,13 @@ START_BYTES = 100
 LARGE_BYTES = 64 * 1024**2
 TRUSTED_SECONDS = 300
 """For this long, a large file that has not changed is not hashed again. Each failing job and each try to resume asks."""
-LOCK = "SELECT count(pg_advisory_xact_lock(key)) FROM unnest(%s::bigint[]) key"
-"""Locks content until the transaction ends, so that no other process stores or removes it. It takes `lock_keys`."""
+LOCK_TO_STORE = "SELECT count(pg_advisory_xact_lock_shared(key)) FROM unnest(%s::bigint[]) key"
+"""Keeps content from being removed until the transaction ends. It takes a list of `lock_key`.
+
+It is shared, because requests store their files in any order, and would otherwise wait for each other.
+Two that store the same content write the same bytes.
+"""
+LOCK_TO_REMOVE = "SELECT pg_advisory_xact_lock(%s::bigint)"
 
 
 def blob_name(sha256: str) -> str:
@@ -132,16 +137,15 @@ def remove_unless_referred_to(sha256: str) -> None:
     """Remove content without rows. Its rows are gone for good by now, or a crash here could leave one without content."""
     with one_transaction():
         with prepared_cursor() as cursor:
-            cursor.execute(LOCK, [lock_keys([sha256])])
+            cursor.execute(LOCK_TO_REMOVE, [lock_key(sha256)])
         if not StoredFile.objects.filter(sha256=sha256).exists():
             with storage():
                 default_storage.delete(blob_name(sha256))
 
 
-def lock_keys(digests: Iterable[str]) -> list[int]:
-    """Return the numbers of the locks for this content."""
-    # Every transaction locks in this order, so that two never wait for each other.
-    return [int.from_bytes(bytes.fromhex(sha256)[:8], signed=True) for sha256 in sorted(digests)]
+def lock_key(sha256: str) -> int:
+    """Return the number of the lock for this content."""
+    return int.from_bytes(bytes.fromhex(sha256)[:8], signed=True)
 
 
 @contextmanager

@@ -23,7 +23,7 @@ from config.shared.database import prepared_cursor
 from config.shared.errors import NotStored
 from config.shared.turns import take_turn
 from judging.errors import StorageBusy, StorageUnavailable
-from judging.files.blobs import LOCK, lock_keys, open_file, overwrite, start_of, storage
+from judging.files.blobs import LOCK_TO_STORE, lock_key, open_file, overwrite, start_of, storage
 from judging.models import StorageMarker, StoredFile
 from judging.transactions import let_go, one_read, one_transaction, side_write
 
@@ -50,7 +50,7 @@ SELECT coalesce((SELECT text FROM judging_storagemarker WHERE id = 1), ''),
     (SELECT left(encode(sha256(textsend(concat(current_database(), extract(epoch FROM min(applied))))), 'hex'), 32)
         FROM django_migrations)
 """
-_LOCK_AND_READ_ID = f"SELECT (SELECT text FROM judging_storagemarker WHERE id = 1) FROM ({LOCK}) locked"
+_LOCK_AND_READ_ID = f"SELECT (SELECT text FROM judging_storagemarker WHERE id = 1) FROM ({LOCK_TO_STORE}) locked"
 _trying = ThreadPoolExecutor(1, thread_name_prefix="storage")
 """A storage that hangs, as one on a network may, holds this thread and no other."""
 
@@ -131,8 +131,9 @@ def lock_for_rows(digests: Iterable[str]) -> None:
 
     The site's first file sets its id. Raises as `require_storage`.
     """
+    keys = [lock_key(sha256) for sha256 in digests]
     with prepared_cursor() as cursor:
-        cursor.execute(_LOCK_AND_READ_ID, [lock_keys(digests)])
+        cursor.execute(_LOCK_AND_READ_ID, [keys])
         [marker] = cursor.fetchone()
     if marker and marker == _known.marker and not _known.away:
         return
