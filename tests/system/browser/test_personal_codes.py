@@ -84,7 +84,7 @@ def log_in(page, subject, start="/join"):
     page.goto(start)
     page.get_by_role("link", name="Log in with School").click()
     page.get_by_placeholder("sub").fill(subject)
-    page.get_by_role("button", name="Authorize").click()
+    page.get_by_role("button", name="Authorize", exact=True).click()
     page.get_by_label("Access code").wait_for()
     return page
 
