@@ -51,6 +51,8 @@ def test_two_sound_runners_find_the_one_wrong_verdict_of_a_third(opinion_site, m
     machine("hall-2").start()
 
     until(headlines, 700, pause=1)
+    # The right verdict is checked by itself, and that may end later.
+    until(VerdictCheck.objects.filter(finding="confirmed").exists, 60, pause=1)
 
     assert headlines() == ["liar gives wrong verdicts."]
     findings = VerdictCheck.objects.values_list("result__submission", "finding")
