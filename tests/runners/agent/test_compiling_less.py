@@ -340,7 +340,8 @@ def test_headers_give_the_same_program_and_the_same_errors(real):
 def test_one_file_of_all_headers_serves_as_the_first_header_and_as_a_later_one(real):
     needs.languages("cpp11")
     language = find_language("cpp11")
-    body = "int main(int n, char **) { assert(n); std::cout << std::vector<int>(n).size(); }"
+    # In GCC 16, bits/stdc++.h does not include it.
+    body = "#include <cassert>\nint main(int n, char **) { assert(n); std::cout << std::vector<int>(n).size(); }"
     before = compiled(real, HEADER + body, language=language, how="build")
     real.precompile(language, usable_files(HEADER)[0], never)
 
