@@ -41,7 +41,7 @@ def visit(chromium, live_server):
     yield opened
     for context in contexts:
         context.close()
-    assert complaints == []
+    assert complaints == [], complaints
 
 
 def _ours(url, server):

@@ -38,7 +38,8 @@
   });
 
   // No part has an address of its own, and none is animated. An upload may take longer than htmx's usual minute.
-  Object.assign(htmx.config, { history: false, defaultSettleDelay: 0, defaultTimeout: 0 });
+  // A printout's page has no htmx.
+  Object.assign(window.htmx?.config ?? {}, { history: false, defaultSettleDelay: 0, defaultTimeout: 0 });
 
   // A part that is fetched again after the session ended must not show the login page inside the dashboard.
   document.addEventListener("htmx:before:swap", (event) => {

@@ -105,10 +105,13 @@ def test_a_printout_is_opened_and_its_page_has_no_errors(visit, log_in, shoot, s
     sent = printing.send(Participant.objects.get(name="Ada"), b"print(1)", name="sum.py")
     page = visit()
     page.clock.install()
+    page.add_init_script("window.print = () => { document.title = 'printed'; }")
 
     log_in(page, f"/admin/contest/finals-2026/printouts/{sent.id}/")
 
     page.get_by_text("print(1)").wait_for()
+    page.wait_for_load_state()
+    assert page.title() == "printed"
     page.clock.run_for(1500)  # the page's clocks tick every second
     shoot(page, "printout")
 
