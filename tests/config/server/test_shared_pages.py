@@ -117,7 +117,7 @@ def test_pages_leave_the_processor_to_others(site):
 
 @pytest.mark.exhaustive
 def test_a_stranger_who_asks_for_many_pages_holds_up_neither_teams_nor_other_readers(site):
-    strangers = [site.telling(anonymous, site, f"{PAGE}?seconds=0.05&n={number}") for number in range(60)]
+    strangers = [site.telling(anonymous, site, f"{PAGE}?seconds=0.12&n={number}") for number in range(60)]
     until(lambda: site.count("pages") > 0)
 
     team = site.telling(anonymous, site, "/contests/cup/problems", Cookie="sessionid=ada")
