@@ -205,11 +205,13 @@ def _session() -> str:
     then the server itself refuses, and the connection is kept.
 
     READ COMMITTED is required: after waiting for a row lock, a statement must see what was committed meanwhile.
+
+    JIT compiles a statement that looks costly anew for each run, which can take a hundred times as long as the run.
     """
     if switch("ASSIZE_DB_POOLER"):
         return ""
-    level = r"-c default_transaction_isolation=read\ committed"
-    return " ".join([*(f"-c {name}={value}" for name, value in DATABASE_TIMEOUTS_MS.items()), level])
+    timeouts = [f"-c {name}={value}" for name, value in DATABASE_TIMEOUTS_MS.items()]
+    return " ".join([*timeouts, r"-c default_transaction_isolation=read\ committed", "-c jit=off"])
 
 
 # What libpq does not do by itself: give up a machine that went silent instead of refusing. The kernel asks after two idle seconds,

@@ -32,7 +32,6 @@ SETTINGS = {
     # Each round starts a process for each database, also on an idle site. PostgreSQL's own minute is long for a busy queue.
     "autovacuum_naptime": "20s",
     "idle_in_transaction_session_timeout": "30s",
-    "jit": "off",
 }
 # A test's database may be lost with the machine; nothing else may.
 CARELESS = {"fsync": "off", "synchronous_commit": "off", "full_page_writes": "off", "wal_level": "minimal", "max_wal_senders": "0"}

@@ -63,6 +63,9 @@ def _check_session(server: dict[str, str]) -> Findings:
     if server[name] != level:
         finding = f"Transactions are {server[name]}, so calls at the same time can fail."
         yield checks.Error(finding, remedy.format(name, level), id="assize.isolation")
+    if server["jit"] == "on":
+        finding = "The database compiles queries (JIT), which can make pages slower."
+        yield checks.Info(finding, remedy.format("jit", "off"), id="assize.jit")
     for name, limit in settings.DATABASE_TIMEOUTS_MS.items():
         if server[name] != str(limit):
             finding = f"The database's {name} is {server[name]} ms, not the site's {limit}."

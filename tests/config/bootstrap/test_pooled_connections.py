@@ -108,3 +108,9 @@ def test_a_database_with_another_default_isolation_is_read_as_ours(transactional
         other.close()
         with connection.cursor() as cursor:
             cursor.execute(f"ALTER DATABASE {name} RESET default_transaction_isolation")
+
+
+def test_a_connection_turns_jit_off_whatever_the_server_says(pooled):
+    with pooled.cursor() as cursor:
+        cursor.execute("SELECT setting, source FROM pg_settings WHERE name = 'jit'")
+        assert cursor.fetchone() == ("off", "client")

@@ -140,7 +140,7 @@ def test_a_full_disk_is_named_in_each_remedy_and_logs_no_traceback(monkeypatch, 
 
 
 def test_session_options_that_a_pooler_loses_are_found(monkeypatch):
-    lost = {"options": "-c default_transaction_isolation=serializable -c lock_timeout=0"}
+    lost = {"options": "-c default_transaction_isolation=serializable -c lock_timeout=0 -c jit=on"}
     parameters = connection.get_connection_params() | lost
     monkeypatch.setattr(connection, "get_connection_params", lambda: parameters)
 
@@ -148,6 +148,7 @@ def test_session_options_that_a_pooler_loses_are_found(monkeypatch):
 
     assert [is_error for is_error, hint in said if "isolation = 'read committed'" in hint] == [True]
     assert [is_error for is_error, hint in said if "SET lock_timeout" in hint] == [False]
+    assert [is_error for is_error, hint in said if "SET jit = 'off'" in hint] == [False]
 
 
 def test_behind_a_pooler_each_transaction_names_its_level():
