@@ -13,7 +13,7 @@ from runners.models import Runner
 from tests.benchmarks.filler import fill
 from tests.benchmarks.load import FOREIGN, library, machines
 from tests.support.patience import until
-from tests.support.plans import pages_read, truncate_tables
+from tests.support.plans import READINGS, pages_read, truncate_tables
 
 LANES = 200
 MOST_BUFFERS = 250
@@ -138,18 +138,51 @@ def test_a_whole_claim_and_its_report_scan_no_table_that_grows():
     assert counted("seq_scan") == before
 
 
+def test_a_claim_in_vain_plans_nothing_anew():
+    """Each waiting runner repeats this claim, and to plan it takes longer than to run it."""
+    library(lanes=1)
+    runner = machines(1)[0].id
+    for _ in range(PLANNED):
+        queue.claim(runner)
+
+    # Autovacuum can drop a kept plan at any time.
+    plans = [plans_made(lambda: queue.claim(runner)) for _ in range(READINGS)]
+
+    assert min(plans) == 0
+
+
+def plans_made(act):
+    """Count the plans that PostgreSQL makes meanwhile, also inside functions."""
+    messages = []
+
+    def note(notice):
+        messages.append(notice.message_primary)
+
+    run("SET log_planner_stats = on; SET client_min_messages = log")
+    connection.connection.add_notice_handler(note)
+    try:
+        act()
+    finally:
+        connection.connection.remove_notice_handler(note)
+        run("RESET log_planner_stats; RESET client_min_messages")
+    return messages.count("PLANNER STATISTICS")
+
+
 @pytest.mark.exhaustive
-def test_plans_that_were_made_on_a_new_site_read_few_rows_of_its_first_burst():
+@pytest.mark.parametrize("foreign", [20, 0], ids=["by the full search", "by the shortcut"])
+def test_plans_that_were_made_on_a_new_site_read_few_rows_of_its_first_burst(foreign):
     truncate_tables()
-    into, runner = library(lanes=1), machines(1)[0].id
-    fill(connection.connection, into, PLANNED, lanes=into.lanes, start="2020-01-01")
+    into, runner = library(lanes=2), machines(1)[0].id
+    run("UPDATE judging_lane SET problem_type = %s WHERE id = %s", FOREIGN, into.lanes[1])
+    fill(connection.connection, into, foreign, lanes=into.lanes[1:], start="2019-01-01")
+    fill(connection.connection, into, PLANNED, lanes=into.lanes[:1], start="2020-01-01")
     run(f"VACUUM ANALYZE {', '.join(LARGE)}")
     judge_some(runner)
     burst = 2_000
 
     def grow():
         connection.ensure_connection()
-        fill(connection.connection, into, burst, lanes=into.lanes, start="2021-01-01")
+        fill(connection.connection, into, burst, lanes=into.lanes[:1], start="2021-01-01")
         grow_old()
         run("SELECT pg_stat_force_next_flush()")
         connection.close()

@@ -9,6 +9,7 @@ from contests.access import Role
 from judging import queue
 from judging.queue import Report
 from tests.factories import STANDARD_IO, box, claimed, submission, work
+from tests.support.plans import JIT_ABOVE_COST, estimated_cost
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.quick]
 
@@ -42,6 +43,20 @@ def test_a_claim_in_vain_asks_once(asked):
         queue.claim(machine.id)
 
     assert functions(context) == ["BEGIN", "judge_pick", "COMMIT"]
+
+
+def test_no_statement_of_a_runners_calls_looks_worth_jit(asked):
+    """Behind a pooler JIT can be on. To compile a claim takes over a hundred times as long as to run it."""
+    submission()
+    machine = box()
+
+    with asked() as context:
+        row = claimed(machine).row
+        queue.renew(row.id, token=row.token, runner=machine.id, lease_seconds=3000)
+        queue.report(row.id, Report(verdict="Accepted"), token=row.token, runner=machine.id)
+
+    statements = [query["sql"] for query in context.captured_queries if query["sql"] not in ("BEGIN", "COMMIT")]
+    assert max(map(estimated_cost, statements)) < JIT_ABOVE_COST / 10
 
 
 def test_a_renewal_reads_once_and_writes_once(asked):

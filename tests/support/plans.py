@@ -1,8 +1,10 @@
-"""Count the database pages that a statement reads, whichever tests ran before."""
+"""Count the database pages that a statement reads, whichever tests ran before, and ask what it is expected to cost."""
 
 from django.db import connection, transaction
 
 READINGS = 3
+JIT_ABOVE_COST = 100_000
+"""PostgreSQL's default."""
 
 
 def truncate_tables():
@@ -22,3 +24,10 @@ def pages_read(statement, *values):
             plan = cursor.fetchone()[0][0]["Plan"]
             counts.append(plan["Shared Hit Blocks"] + plan["Shared Read Blocks"])
     return min(counts)
+
+
+def estimated_cost(statement):
+    """Return the planner's estimate, without running the statement."""
+    with connection.cursor() as cursor:
+        cursor.execute(f"EXPLAIN (FORMAT JSON) {statement}")
+        return cursor.fetchone()[0][0]["Plan"]["Total Cost"]

@@ -4,7 +4,7 @@
 -- pick.sql explains the planner's settings.
 CREATE OR REPLACE FUNCTION judge_job_documents(p_job uuid)
 RETURNS TABLE (problem_type varchar, package uuid, package_sha256 varchar, files json, props text, version_props text)
-LANGUAGE plpgsql VOLATILE SET enable_seqscan = off SET jit = off AS $$
+LANGUAGE plpgsql VOLATILE ROWS 1 SET enable_seqscan = off SET jit = off AS $$
 BEGIN
     -- OFFSET 0 makes the planner begin with the submission's own files.
     RETURN QUERY

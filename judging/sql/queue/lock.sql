@@ -19,7 +19,8 @@ RETURNS TABLE (
     job_lease_until timestamptz, job_granted integer, job_heard boolean, job_admitted boolean, job_outside_id varchar,
     job_finished_at timestamptz, job_reason text, job_replaced_by uuid, job_voided_at timestamptz, job_marked boolean,
     job_closed_at_seq bigint, job_timeout integer, job_channel boolean, job_started_at timestamptz, job_outcome uuid, job_lost uuid)
-LANGUAGE plpgsql VOLATILE SET enable_seqscan = off SET jit = off AS $$
+LANGUAGE plpgsql VOLATILE ROWS 1
+SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
     held record;
     moment timestamptz;

@@ -21,13 +21,17 @@
 --
 -- A connection keeps its query plans. A plan that was made while the tables were tiny would scan them whole after
 -- a burst, so sequential scans are off. That makes an unavoidable scan look costly enough for JIT, so JIT is off too.
+-- Left to itself, PostgreSQL would plan some queries anew for each call, which takes longer than all the rest.
+--
+-- Without ROWS, the planner expects 1,000 rows of each function. A claim joins three, and would look worth JIT.
 CREATE OR REPLACE FUNCTION judge_pick(
     p_runner uuid,
     p_seen interval DEFAULT '2 minutes',
     p_last_class integer DEFAULT NULL,
     p_passed_over uuid[] DEFAULT '{}')
 RETURNS TABLE (answer text, thread uuid, job uuid, config text, is_fallback boolean, fleet uuid, turns jsonb)
-LANGUAGE plpgsql VOLATILE SET enable_seqscan = off SET jit = off AS $$
+LANGUAGE plpgsql VOLATILE ROWS 1
+SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
     -- This is the default of the limit `silent_after`.
     silent constant interval := '45 seconds';
@@ -107,9 +111,10 @@ BEGIN
 
         -- Go on to the next priority if this one has only a few jobs, and none for this runner.
         -- The conditions read other tables, so ask them only if the jobs are few, and once for equal jobs.
+        -- Without `id`, another index has all the columns, and a plan for a tiny table would sort the whole queue.
         EXIT WHEN (
             WITH waiting AS (
-                SELECT o.lane_id, o.head_needs FROM judging_thread o
+                SELECT o.id, o.lane_id, o.head_needs FROM judging_thread o
                 WHERE o.claimable AND o.head_priority = due.priority
                 ORDER BY o.head_place, o.head LIMIT 100)
             SELECT CASE
