@@ -31,6 +31,8 @@ def scratch_database(*, durable: bool, beside: str = "") -> Iterator[str]:
     with psycopg.connect(settings.DATABASE_URL, autocommit=True) as server:
         server.execute(sql.SQL("CREATE DATABASE {}").format(quoted))
         try:
+            # Assize's connections have JIT off. So must those that it is compared with.
+            server.execute(sql.SQL("ALTER DATABASE {} SET jit = off").format(quoted))
             if not durable:
                 server.execute(sql.SQL("ALTER DATABASE {} SET synchronous_commit = off").format(quoted))
             use(name)
