@@ -138,8 +138,8 @@ def test_a_whole_claim_and_its_report_scan_no_table_that_grows():
     assert counted("seq_scan") == before
 
 
-def test_a_claim_in_vain_plans_nothing_anew():
-    """Each waiting runner repeats this claim, and to plan it takes longer than to run it."""
+def test_a_claim_that_finds_no_job_plans_nothing_anew():
+    """Each waiting runner repeats this claim, and planning it takes longer than running it."""
     library(lanes=1)
     runner = machines(1)[0].id
     for _ in range(PLANNED):
@@ -149,6 +149,7 @@ def test_a_claim_in_vain_plans_nothing_anew():
     plans = [plans_made(lambda: queue.claim(runner)) for _ in range(READINGS)]
 
     assert min(plans) == 0
+    assert plans_made(lambda: run("SELECT 1")) == 1
 
 
 def plans_made(act):
@@ -178,6 +179,24 @@ def test_plans_that_were_made_on_a_new_site_read_few_rows_of_its_first_burst(for
     fill(connection.connection, into, PLANNED, lanes=into.lanes[:1], start="2020-01-01")
     run(f"VACUUM ANALYZE {', '.join(LARGE)}")
     judge_some(runner)
+
+    assert_a_burst_is_not_read_whole(into, runner)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("past", [0, 3_000])
+def test_plans_that_were_made_on_an_idle_site_read_few_rows_of_a_burst(past):
+    truncate_tables()
+    into, runner = library(lanes=1), machines(1)[0].id
+    fill(connection.connection, into, past, lanes=into.lanes, start="2020-01-01", blocked=True)
+    until(vacuum_leaves_no_dead_rows, pause=0.2)
+    for _ in range(PLANNED):
+        assert queue.claim(runner) is queue.Nothing.WANT_OF_WORK
+
+    assert_a_burst_is_not_read_whole(into, runner)
+
+
+def assert_a_burst_is_not_read_whole(into, runner):
     burst = 2_000
 
     def grow():
