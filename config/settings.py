@@ -206,7 +206,7 @@ def _session() -> str:
 
     READ COMMITTED is required: after waiting for a row lock, a statement must see what was committed meanwhile.
 
-    JIT compiles a statement that looks costly anew for each run, which can take a hundred times as long as the run.
+    JIT is off, because it compiles a statement again for each run. That can take a hundred times as long as the run.
     """
     if switch("ASSIZE_DB_POOLER"):
         return ""

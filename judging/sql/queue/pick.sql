@@ -21,9 +21,10 @@
 --
 -- A connection keeps its query plans. A plan that was made while the tables were tiny would scan them whole after
 -- a burst, so sequential scans are off. That makes an unavoidable scan look costly enough for JIT, so JIT is off too.
--- Left to itself, PostgreSQL would plan some queries anew for each call, which takes longer than all the rest.
+-- Generic plans are forced, also in the functions that this one calls, because planning took half of a claim's time.
 --
--- Without ROWS, the planner expects 1,000 rows of each function. A claim joins three, and would look worth JIT.
+-- Without ROWS, the planner expects 1,000 rows of a function. A claim joins three functions, so its estimated cost
+-- would set off JIT.
 CREATE OR REPLACE FUNCTION judge_pick(
     p_runner uuid,
     p_seen interval DEFAULT '2 minutes',
@@ -111,7 +112,8 @@ BEGIN
 
         -- Go on to the next priority if this one has only a few jobs, and none for this runner.
         -- The conditions read other tables, so ask them only if the jobs are few, and once for equal jobs.
-        -- Without `id`, another index has all the columns, and a plan for a tiny table would sort the whole queue.
+        -- `id` is unused, but keep it. Otherwise the index thread_needs_order has all the columns, and a plan that
+        -- was made for a tiny table reads that index and sorts the whole queue.
         EXIT WHEN (
             WITH waiting AS (
                 SELECT o.id, o.lane_id, o.head_needs FROM judging_thread o
