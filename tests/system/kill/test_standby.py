@@ -188,6 +188,23 @@ def test_when_the_primary_vanishes_and_its_standby_is_promoted_calls_go_on_and_n
         _fail_over(site, lambda: until_the_end.enter_context(vanished(site.primary)))
 
 
+def test_a_promoted_standby_has_its_new_name_before_its_first_checkpoint(original):
+    """A name that changed later would look like a second restart, which ends a running audit."""
+    name = "SELECT judge_server()"
+    with prepared(original) as (primary, standby, _):
+        of_primary = primary.ask(name, database="assize")
+        checkpointer = standby.ask("SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'")
+        os.kill(checkpointer, signal.SIGSTOP)
+        assert standby.ask("SELECT pg_promote()")
+        at_once = standby.ask(name, database="assize")
+        os.kill(checkpointer, signal.SIGCONT)
+        standby.ask("CHECKPOINT")
+        later = standby.ask(name, database="assize")
+
+    assert at_once != of_primary
+    assert at_once == later
+
+
 def test_a_server_announces_its_silent_database_once_and_then_its_return(original):
     def heard(words: str) -> int:
         return sum(words in message for message in receiver.messages)
