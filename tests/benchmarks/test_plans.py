@@ -253,6 +253,7 @@ def test_a_claim_does_not_read_the_waiting_jobs_of_each_event():
 
 
 def test_a_hall_with_new_keys_is_not_searched_once_for_each_runner():
+    truncate_tables()
     machines(500)
     machines(500)
     run("UPDATE runners_runner SET last_seen_at = registered_at; ANALYZE runners_runner")
