@@ -10,6 +10,7 @@ from django.core import checks, signing
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 from django.views.decorators.cache import never_cache
+from django.views.decorators.csrf import csrf_exempt
 
 from runners.agent.client import tls
 
@@ -28,6 +29,8 @@ class SeenRequest(msgspec.Struct, frozen=True):
     proxies: int
 
 
+# It changes nothing, and a refusal of the trial upload would put a warning into the site's log.
+@csrf_exempt
 @never_cache
 def echo(request: HttpRequest) -> HttpResponse:
     """Tell a caller with the site's secret key how its request arrived."""
@@ -40,15 +43,18 @@ def echo(request: HttpRequest) -> HttpResponse:
     return HttpResponse(msgspec.json.encode(seen), "application/json")
 
 
+def signed_headers() -> dict[str, str]:
+    return {HEADER: signing.dumps("", salt=HEADER), "X-Forwarded-For": CLAIMED_ADDRESS}
+
+
 def check_proxy() -> Iterator[checks.CheckMessage]:
     if not (url := settings.PUBLIC_URL):
         if settings.PRODUCTION or settings.PROXIES:
             remedy = "Set ASSIZE_PUBLIC_URL to the address that teams use."
             yield checks.Warning("The proxy's headers were not tried: the site's address is unknown.", remedy, id="assize.public_url")
         return
-    headers = {HEADER: signing.dumps("", salt=HEADER), "X-Forwarded-For": CLAIMED_ADDRESS}
     try:
-        answer = httpx.get(url + reverse("doctor"), headers=headers, verify=tls.context(), trust_env=False, timeout=15)
+        answer = httpx.get(url + reverse("doctor"), headers=signed_headers(), verify=tls.context(), trust_env=False, timeout=15)
     except (httpx.HTTPError, httpx.InvalidURL) as error:
         remedy = "Start the site and its proxy, or correct ASSIZE_PUBLIC_URL. SSL_CERT_FILE names a private certificate authority."
         yield checks.Error(f"Cannot reach {url}: {error}", remedy, id="assize.site")
@@ -70,8 +76,9 @@ def check_proxy() -> Iterator[checks.CheckMessage]:
 def refuses_uploads(url: str) -> bool:
     """The site itself reads no body at this address, so only a proxy can call one too large."""
     body = bytes(UPLOAD_MEGABYTES * 1024 * 1024)
+    address = url + reverse("doctor")
     try:
-        answer = httpx.post(url + reverse("doctor"), content=body, verify=tls.context(), trust_env=False, timeout=15)
+        answer = httpx.post(address, content=body, headers=signed_headers(), verify=tls.context(), trust_env=False, timeout=15)
     except httpx.HTTPError:
         # The site may close the connection under a body that it does not want.
         return False

@@ -206,3 +206,13 @@ def test_a_site_that_trusts_a_missing_proxy_is_found_by_calling_it(settings):
         assert "ERROR proxy: Clients can choose the address" in doctor()
         settings.SECRET_KEY = "of another installation"
         assert "status 404" in doctor()
+
+
+def test_trying_the_proxy_leaves_no_warning_in_the_log_of_the_site(settings, tmp_path):
+    log = tmp_path / "site.log"
+    with serving(log=log, ASSIZE_SECRET_KEY=settings.SECRET_KEY) as site:
+        settings.PUBLIC_URL = f"http://127.0.0.1:{site.port}"
+        findings = list(proxy.check_proxy())
+
+    assert findings == []
+    assert "/api/doctor" not in log.read_text()
