@@ -135,7 +135,9 @@ class Callers:
             key = uuid4().hex
             answer = self._insist(lambda key=key: self.site.submit(key))  # type: ignore[misc]
             if answer is not None:
-                self.submitted[answer.json()["id"]] = time.monotonic()
+                # If the primary vanishes just after the commit, the answer is a 204 without a body.
+                submission = answer.headers["Location"].rpartition("/")[2]
+                self.submitted[submission] = time.monotonic()
 
     def judge(self) -> None:
         """Claim and report one job after the other."""
