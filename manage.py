@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The project's commands. On its first start it makes the environment they need: see config/bootstrap.py."""
+"""The project's commands. On its first start it makes the environment they need: see config/launcher/bootstrap.py."""
 
 import os
 import sys
@@ -15,7 +15,7 @@ if sys.platform != "linux":
 
 def main() -> None:
     """Enter the environment, then hand over to the `assize` command, or to pytest for `test`."""
-    from config import bootstrap
+    from config.launcher import bootstrap
 
     command, arguments = sys.argv[1:2], sys.argv[2:]
     testing = command == ["test"]

@@ -19,8 +19,8 @@ from django.core.exceptions import ImproperlyConfigured
 from django.core.management import CommandError
 from django.db import OperationalError
 
-from config import launch
-from config.command_line import CommandLine
+from config.launcher import launch
+from config.launcher.command_line import CommandLine
 from judging.ledger.replay import exit_codes
 
 

@@ -1,6 +1,6 @@
 """gunicorn's configuration: `gunicorn -c config/gunicorn.py`, or `manage.py serve`. Needs DATABASE_URL.
 
-Threads x processes: the threads of each process (config/server/threads.py) share the 16 connections
+Threads x processes: the threads of each process (config/operations/server/threads.py) share the 16 connections
 of its pool (ASSIZE_DB_POOL_MAX), and one more connection LISTENs. All processes of all machines together
 must stay below the server's max_connections.
 """
@@ -15,7 +15,7 @@ from typing import Any
 
 from django.core.exceptions import ImproperlyConfigured
 
-from config import launch
+from config.launcher import launch
 from config.shared.environment import env, number
 
 # ASSIZE_WORKERS: processes. docs/operate/scaling.md says how many. Each wakes its own runners at once, and tells others every 15 ms.
@@ -37,7 +37,7 @@ OPEN_FILES = 65536
 chdir = str(launch.PROJECT)
 wsgi_app = "config.asgi:application"
 # gunicorn's own asgi worker reports false disconnects and accepts slowly.
-worker_class = "config.server.worker.Worker"
+worker_class = "config.operations.server.worker.Worker"
 # ASSIZE_BIND: address and port, or unix:PATH.
 bind = env.str("ASSIZE_BIND", "127.0.0.1:8000")
 # A whole hall of runners comes back at once after a restart.

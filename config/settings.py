@@ -20,9 +20,10 @@ from django.utils.csp import CSP
 from psycopg import ProgrammingError
 from psycopg.conninfo import conninfo_to_dict
 
-from config import account_settings, launch, logging, production
 from config.admin_site import theme
 from config.features import FEATURES
+from config.launcher import launch
+from config.settings_parts import account_settings, logging, production
 from config.shared.environment import channel_max_bytes, env, limits_from_environment, number, switch
 from judging.rules.limits import Limits
 
@@ -103,14 +104,14 @@ INSTALLED_APPS = [
     "judging",
     "runners",
     "config",
-    "config.backup",
+    "config.operations.backup",
     # After contests, whose createsuperuser and changepassword know when two logins are the same.
     "django.contrib.auth",
     # After config, whose runserver takes the place of this one's.
     "django.contrib.staticfiles",
 ]
 
-# For the calls of runners, health checks and metrics (config/handlers.py). The middleware for people would cost a claim
+# For the calls of runners, health checks and metrics (config/operations/handlers.py). The middleware for people would cost a claim
 # a third of its time, and answer a stray cookie with another one.
 RUNNER_MIDDLEWARE = ["judging.api.errors.ProblemDetails"]
 
@@ -302,7 +303,7 @@ OPERATOR_SESSION = timedelta(hours=number("ASSIZE_OPERATOR_SESSION_HOURS", 12))
 # ASSIZE_PUBLISH_PROVED: final results are published only when an audit that was equal has seen the last judgement.
 PUBLISH_PROVED = switch("ASSIZE_PUBLISH_PROVED", default=True)
 
-# ASSIZE_PROXIES: how many reverse proxies add to X-Forwarded-For or write it anew (config.server.client_address). Their
+# ASSIZE_PROXIES: how many reverse proxies add to X-Forwarded-For or write it anew (config.operations.server.client_address). Their
 # X-Forwarded-Proto is believed too; with 0, it is ignored.
 PROXIES = number("ASSIZE_PROXIES", 0)
 if PROXIES:
@@ -371,7 +372,7 @@ if PRODUCTION:
 elif switch("ASSIZE_COLLECTS_STATIC"):
     # `start` empties this folder. The data folder can be any of the user's, so a usual name such as "static" would be unsafe.
     STATIC_ROOT = DATA_DIR / "collected-static"
-    _static = "config.standalone.static_files.Storage"
+    _static = "config.operations.standalone.static_files.Storage"
 else:
     _static = ""
 STORAGES: dict[str, Any] = {

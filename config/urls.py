@@ -9,7 +9,7 @@ from django.views.i18n import set_language
 from drf_spectacular.views import SpectacularAPIView, SpectacularSwaggerView
 
 from config.admin_site import first_administrator
-from config.doctor.proxy import echo
+from config.operations.doctor.proxy import echo
 from config.shared.apps import OurConfig, load_pages_and_hooks
 from config.shared.registry import METRICS
 from judging.api.errors import unknown_route

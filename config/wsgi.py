@@ -11,11 +11,12 @@ from django.conf import settings
 from django.core.exceptions import BadRequest, ImproperlyConfigured
 from django.core.handlers.wsgi import WSGIHandler, WSGIRequest
 
-from config import launch, production
 from config.db_backend import call
 from config.db_backend.call import Call
-from config.handlers import TwoMiddlewareLists
-from config.server import ticker
+from config.launcher import launch
+from config.operations.handlers import TwoMiddlewareLists
+from config.operations.server import ticker
+from config.settings_parts import production
 from config.shared.apps import load_pages_and_hooks
 from config.shared.registry import COMPANIONS
 

@@ -1,7 +1,8 @@
-"""Contests: organizations, activities, rounds, assignments, participants.
+"""Contests and classes, on top of the queue.
 
-- Whether a part of an exam hides its results: `withheld_parts` in `access.py`.
-- What a colleague may see: a colleague is a teacher who was invited to particular classes. A
-  colleague can open a model's pages only if its admin class has a `contest_path`.
-  `operator_sight.py` removes from each row what a colleague must not see.
+`features/` has the features, one folder for each. `importing/` and `publishing/` are features too.
+They stand here because users' programs import them under these names.
+
+Everything else is the core, which names no feature. Start with `models/`, and with `visibility/`
+for who may see what. `site/` has the teams' pages, and `admin/` the jury's.
 """

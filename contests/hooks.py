@@ -25,7 +25,7 @@ from contests.serving.service import OpenPages
 from contests.site.changed_results import changed_results
 from contests.tasks import supervisor
 from contests.tasks.metrics import TaskCollector
-from contests.visibility import JURY
+from contests.visibility.lookups import JURY
 from judging.models import Problem, ProblemVersion, Submission, Verification
 
 ANSWERS.add(WithContests())

@@ -17,18 +17,18 @@ from django.test import client as test_client
 
 from config.db_backend.base import lives
 from config.db_backend.call import Call, begin
-from config.launch import OBJECTS_BETWEEN_COLLECTIONS
+from config.launcher.launch import OBJECTS_BETWEEN_COLLECTIONS
 from config.shared.apps import load_pages_and_hooks
 from config.shared.registry import COMPANIONS
-from tests.support import own_site
-from tests.support.budget import METER
-from tests.support.confirming import post_and_confirm
-from tests.support.emptying import empty_tables
-from tests.support.patience import ANSWER_SECONDS
-from tests.support.progress import Progress
-from tests.support.template_database import template
+from tests.support.harness import own_site
+from tests.support.harness.budget import METER
+from tests.support.harness.emptying import empty_tables
+from tests.support.harness.patience import ANSWER_SECONDS
+from tests.support.harness.progress import Progress
+from tests.support.harness.template_database import template
+from tests.support.pages.confirming import post_and_confirm
 
-pytest_plugins = ["tests.fixtures", "tests.support.without_server"]
+pytest_plugins = ["tests.fixtures", "tests.support.harness.without_server"]
 
 
 def _set_up() -> None:
@@ -48,7 +48,7 @@ def _set_up() -> None:
     # Some tests take their cases from the registered pages.
     load_pages_and_hooks()
     # The test client gives runners' calls their own middleware, as the site does.
-    from config.handlers import TwoMiddlewareLists, runners_handler
+    from config.operations.handlers import TwoMiddlewareLists, runners_handler
 
     runners_handler()
     test_client.ClientHandler = type("ClientHandler", (TwoMiddlewareLists, test_client.ClientHandler), {})
@@ -59,13 +59,13 @@ def _set_up() -> None:
     PasswordHasher.memory_cost = 16
     # This process runs its tasks itself. A worker of its own would not know the test's database.
     from contests.tasks import limits
-    from tests.support.tasks import run_here
+    from tests.support.harness.tasks import run_here
 
     limits._run_apart = run_here
     # A thread that one test's request started would write into the database of later tests.
     for companion in COMPANIONS:
         companion.start = lambda: None
-    from config.server import ticker
+    from config.operations.server import ticker
 
     ticker.start = lambda: None
     # The processes of pytest-xdist inherit the environment, and must choose their own database before settings are read.

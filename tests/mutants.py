@@ -31,7 +31,7 @@ sys.path.insert(0, str(PROJECT))
 
 from tests.mutant_suite import FEWER, LONG, SECONDS, SUITE, Suite  # noqa: E402 - found by the line above
 from tests.mutant_texts import KILLERS, Mutant, content_of, copied_tree, mutants  # noqa: E402
-from tests.support import own_site  # noqa: E402
+from tests.support.harness import own_site  # noqa: E402
 
 SURVIVES = "survives"
 

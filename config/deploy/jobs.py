@@ -3,8 +3,8 @@
 import os
 import time
 
-from config import launch
-from config.standalone.parts import SIDE_BY_SIDE, PeriodicJobs
+from config.launcher import launch
+from config.operations.standalone.parts import SIDE_BY_SIDE, PeriodicJobs
 
 if __name__ == "__main__":
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")

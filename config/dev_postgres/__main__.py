@@ -6,9 +6,9 @@ import signal
 import sys
 from pathlib import Path
 
-from config import launch
 from config.dev_postgres import Impossible, ensure, lifetime, running, server
 from config.dev_postgres.paths import reach
+from config.launcher import launch
 
 
 def main() -> None:

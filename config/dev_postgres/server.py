@@ -11,10 +11,10 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
-from config import disk
 from config.dev_postgres.binaries import Binaries, find
 from config.dev_postgres.os_user import ENVIRONMENT, Impossible
 from config.dev_postgres.paths import NAME, PORT, Place
+from config.operations import disk
 
 START_SECONDS = 120.0  # a recovery after a crash is part of the start
 FULL_DISK_SECONDS = 10.0

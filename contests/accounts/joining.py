@@ -8,13 +8,13 @@ from django.utils.translation import gettext as _
 
 from config.shared.database import database_now
 from config.shared.signing import sign, signer
-from contests.access import ended_now, has_ended
 from contests.accounts import admission
 from contests.accounts.codes import normalized
 from contests.accounts.personal_codes import is_any_awaited
 from contests.errors import AwaitsAdmission, EnrolmentClosed
 from contests.models import Activity, JoinRequest, Participant
 from contests.registry import LATE_JOINING
+from contests.visibility.access import ended_now, has_ended
 
 
 def open_to_all() -> QuerySet[Activity]:

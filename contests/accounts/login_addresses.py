@@ -14,9 +14,9 @@ from django.db.models import Exists, F, OuterRef, Q, QuerySet
 from django.http import HttpRequest
 
 from config.shared.database import Clock, prepared_cursor
-from contests.hidden_twins import upgraded_at
 from contests.models import Activity, ContestSubmission, Operator, Participant
 from contests.models.logins import Computer, LoginAddress
+from contests.visibility.hidden_twins import upgraded_at
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.transactions import side_write
 

@@ -12,7 +12,7 @@ from config.shared.limit import Limit
 from contests.accounts.ownership import protected
 from contests.errors import NotATeamsAccount
 from contests.models import Activity, Participant
-from contests.visibility import not_over
+from contests.visibility.lookups import not_over
 from judging.transactions import one_transaction
 
 

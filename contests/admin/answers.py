@@ -25,7 +25,7 @@ from contests.models.options import is_class
 from contests.pools import usage
 from contests.site.confinement import enter
 from contests.site.wording import worded
-from contests.visibility import JURY, limit_of, permissions_as_colleague
+from contests.visibility.lookups import JURY, limit_of, permissions_as_colleague
 from judging.models import Submission
 
 

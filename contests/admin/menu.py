@@ -12,12 +12,12 @@ from config.shared.admin.side_bar import Mark, item
 from config.shared.contests import MenuGroup
 from config.shared.database import Clock
 from config.shared.limit import is_for_single_contests
-from contests.access import ended_now, started_now
 from contests.admin.shared.page import LAST, contests_of, limit_in
 from contests.models import Activity, ContestOptions, Participant
 from contests.models.options import ContestKind, is_class
 from contests.registry import CONTEST_MENU, ContestPage
 from contests.site.wording import worded
+from contests.visibility.access import ended_now, started_now
 from judging.capacity import readiness_of
 from judging.models import Installation, Job, Lane, Maintenance
 from judging.text import identifier

@@ -15,7 +15,7 @@ from contests.admin.shared.page import contests_of
 from contests.models import Activity, Participant
 from contests.scoreboard.board import assignments_of
 from contests.site.wording import worded
-from contests.visibility import JURY
+from contests.visibility.lookups import JURY
 from judging.models import Submission
 from runners.models import Runner
 

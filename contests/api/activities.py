@@ -17,7 +17,6 @@ from config.shared.confirmation import digest_of, require_confirmed
 from config.shared.errors import Unconfirmed
 from config.shared.limit import is_for_single_contests
 from config.shared.signing import signed
-from contests import visibility
 from contests.accounts import joining
 from contests.api.base import ContestViewSet, is_operator, only_of
 from contests.api.changes import change_if_confirmed, change_times
@@ -31,6 +30,7 @@ from contests.schedule.contest_changes import EndNow
 from contests.schedule.store import start_window
 from contests.site.confinement import enter
 from contests.submissions.submit import participant_of
+from contests.visibility import lookups
 from judging.api.base import account, actor, note_commit
 from judging.api.documents import TagsSerializer
 from judging.api.permissions import IsOperatorOfSite
@@ -62,7 +62,7 @@ class ActivityViewSet(ContestViewSet):
     @extend_schema(operation_id="activities_list", responses=ActivityList)
     def list(self, request: Request) -> Response:
         """Those I take part in or may join; for operators all."""
-        found = visibility.visible_to(account(request), everything=is_operator(request, VIEW), only=only_of(request))
+        found = lookups.visible_to(account(request), everything=is_operator(request, VIEW), only=only_of(request))
         return Response(ActivityList({"activities": found}, context=_enrolled(request)).data)
 
     @extend_schema(request=NewActivitySerializer, responses={201: ActivityWithRounds})
@@ -74,13 +74,13 @@ class ActivityViewSet(ContestViewSet):
         with signed(actor(request)):
             made = prepare.create(organization=only.organization if only else None, **said)
         self.note(made, "Made.")
-        seen = visibility.look_into(account(request), made.slug, everything=True, only=only)
+        seen = lookups.look_into(account(request), made.slug, everything=True, only=only)
         return Response(_document(request, seen), status=HTTPStatus.CREATED)
 
     @extend_schema(responses=ActivityWithRounds)
     def retrieve(self, request: Request, slug: str) -> Response:
         """One with its rounds; with the problems of the rounds that have begun, for those who take part."""
-        seen = visibility.look_into(account(request), slug, everything=is_operator(request, VIEW), only=only_of(request))
+        seen = lookups.look_into(account(request), slug, everything=is_operator(request, VIEW), only=only_of(request))
         if seen.team and seen.activity.is_confined:
             # The team's time may have begun since the first check.
             enter(request._request, account(request), slug)
@@ -178,7 +178,7 @@ class ActivityViewSet(ContestViewSet):
         It asks first only with `confirm`.
         """
         said = self.validated(request.data)
-        activity = visibility.activity_of(slug)
+        activity = lookups.activity_of(slug)
 
         def change() -> object:
             return routing.retag_activity(activity.id, pools=said["tags"])
@@ -190,13 +190,13 @@ class ActivityViewSet(ContestViewSet):
             return Response({"tags": change()})
 
 
-def _document(request: Request, seen: visibility.Seen) -> Any:
+def _document(request: Request, seen: lookups.Seen) -> Any:
     own = {"shown": seen.shown, "timetable": seen.timetable, "team": seen.team}
     return ActivityWithRounds(seen.activity, context=_enrolled(request) | own).data
 
 
 def _enrol(request: Request, slug: str) -> Response:
-    visible = visibility.visible_to(account(request), everything=is_operator(request, VIEW), only=only_of(request))
+    visible = lookups.visible_to(account(request), everything=is_operator(request, VIEW), only=only_of(request))
     contest = visible.filter(slug=slug).first()
     if contest is None:
         raise NotFound
@@ -207,4 +207,4 @@ def _enrol(request: Request, slug: str) -> Response:
 
 
 def _enrolled(request: Request) -> dict[str, set[UUID]]:
-    return {"enrolled": visibility.enrolled_in(account(request))}
+    return {"enrolled": lookups.enrolled_in(account(request))}

@@ -16,7 +16,7 @@ from config.shared.limit import Limit, may
 from contests.accounts.ownership import protected
 from contests.models import Activity, Assignment, Participant
 from contests.submissions.submit import assignment_of
-from contests.visibility import JURY, limit_of, own_limit_of
+from contests.visibility.lookups import JURY, limit_of, own_limit_of
 from judging.api.base import PeopleViewSet, account
 from judging.api.permissions import IsOperator
 from judging.errors import MalformedRequest, NotAllowed, NotFound

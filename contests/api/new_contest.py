@@ -7,13 +7,13 @@ from zoneinfo import available_timezones
 from rest_framework import serializers
 
 from config.shared.database import database_now
-from contests.access import clock_start, is_frozen
 from contests.models import Activity
 from contests.models.options import is_class, read_networks
 from contests.problems.time_factors import read_factors
 from contests.schedule.contest_changes import SetTimes
 from contests.schedule.kinds import KINDS
 from contests.schedule.values import KEEP, Keep
+from contests.visibility.access import clock_start, is_frozen
 from judging.api.strict import ActSerializer, StrictSerializer
 from judging.text import has_control_character
 

@@ -13,8 +13,8 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from config.shared.prepared import Parameter, prepared
-from contests.access import ended_now, started_now
 from contests.models import Assignment
+from contests.visibility.access import ended_now, started_now
 from judging.api.base import ProtocolViewSet, path_id
 from judging.api.fields import Sha256
 from judging.api.files import DOWNLOAD, sent

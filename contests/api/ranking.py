@@ -14,7 +14,7 @@ from contests.scoreboard.board import Board
 from contests.site.board_pages import group_of
 from contests.site.viewer import viewer_of
 from contests.standings.compute import Row, Scoring
-from contests.visibility import JURY
+from contests.visibility.lookups import JURY
 from judging.api.documents import Document
 from judging.api.strict import StrictSerializer
 

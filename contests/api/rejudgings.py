@@ -20,7 +20,7 @@ from contests.api.base import ContestViewSet
 from contests.api.changes import change_if_confirmed
 from contests.submissions.outdated_rejudgings import count_outdated
 from contests.submissions.rejudgings import discard
-from contests.visibility import submissions_in
+from contests.visibility.lookups import submissions_in
 from judging import rejudging
 from judging.api.base import actor
 from judging.api.documents import Document, WithReasonSerializer

@@ -12,7 +12,7 @@ from contests.api.base import ContestViewSet, is_operator
 from contests.situations.scores import Record, records_of
 from contests.situations.settled import settlement_of
 from contests.standings.points import DIGITS
-from contests.visibility import JURY
+from contests.visibility.lookups import JURY
 from judging.api.documents import Document
 from judging.errors import NotAllowed, NotFound
 

@@ -8,7 +8,6 @@ from drf_spectacular.utils import extend_schema_field, extend_schema_serializer
 from rest_framework import serializers
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING
 from contests.models import (
     Activity,
     ContestSubmission,
@@ -22,7 +21,8 @@ from contests.scoreboard.outside_time import ids_outside_time
 from contests.situations.scores import records_of
 from contests.standings.late import Lateness
 from contests.standings.points import Problem
-from contests.visibility import counting_job, shown_metrics, shows_verdict, unjudgeable_because
+from contests.visibility.access import EVERYTHING
+from contests.visibility.lookups import counting_job, shown_metrics, shows_verdict, unjudgeable_because
 from judging.api.documents import AttemptDocument, Document, Judged
 from judging.api.fields import Instant
 from judging.rules.states import JobState

@@ -12,19 +12,15 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING, Phase, Role, access_to, clock_start, feedback_for
 from contests.api.base import ForTeamViewSet, asked_wait, is_operator, only_of
 from contests.api.new_submission import ProgramSerializer, form_of
 from contests.api.submission_responses import SubmissionDocument, SubmissionList, overrulings
 from contests.errors import NotEnrolled, ProblemUnknown
-from contests.hidden_twins import secret_lanes_of
 from contests.models import Activity, ContestSubmission, Participant, SubmissionKind, options_of
-from contests.operator_sight import OperatorSight
 from contests.problems.outdated import outdated_among
 from contests.scoreboard.outside_time import outside_time
 from contests.scoreboard.stored import rules_of
 from contests.scoreboard.worth import as_shown, problems_of
-from contests.secrecy import OwnSubmissions, Secrecy, keep_only_states
 from contests.standings.compute import POINTS
 from contests.standings.late import Lateness
 from contests.standings.points import ACCEPTED, Problem
@@ -32,7 +28,11 @@ from contests.submissions import submit
 from contests.submissions.feedback import feedback_on
 from contests.submissions.simplified import SIMPLIFIED
 from contests.submissions.sources import store_sources
-from contests.visibility import PAGE, activity_of, is_open, one_of, page_before, queued_job, submissions_in
+from contests.visibility.access import EVERYTHING, Phase, Role, access_to, clock_start, feedback_for
+from contests.visibility.hidden_twins import secret_lanes_of
+from contests.visibility.lookups import PAGE, activity_of, is_open, one_of, page_before, queued_job, submissions_in
+from contests.visibility.operator_sight import OperatorSight
+from contests.visibility.secrecy import OwnSubmissions, Secrecy, keep_only_states
 from judging.api.base import PeopleViewSet, account, actor, note_commit
 from judging.api.idempotency import KEY, key_of
 from judging.api.permissions import READ_REPORT

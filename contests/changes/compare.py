@@ -3,11 +3,11 @@
 from collections.abc import Callable, Collection, Iterator
 from itertools import product
 
-from contests.access import Role
 from contests.situations.elsewhere import Leak
 from contests.situations.secrets import NOTHING, PUBLIC, TEAMS, Reader, Secret
 from contests.situations.setup import Setup
 from contests.situations.situation import Difference, Situation, State, differences, team_reader
+from contests.visibility.access import Role
 
 OF_A_TEAM = frozenset({"score", "deadline", "tries"})
 """The members in which one team can differ from the others."""

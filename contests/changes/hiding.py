@@ -11,12 +11,12 @@ from config.shared.contests import contests
 from config.shared.database import database_now
 from config.shared.limit import reaches
 from contests.changes.effects import PROBLEMS, Effect
-from contests.hidden_twins import ALLOW, secret_twins
 from contests.models import Activity, AllowedTwin, Assignment
 from contests.problems.twins import read_twins
 from contests.scoreboard.changes import write_records
 from contests.situations.setup import Setup
-from contests.visibility import limit_of
+from contests.visibility.hidden_twins import ALLOW, secret_twins
+from contests.visibility.lookups import limit_of
 from judging.text import many
 
 Losses = Mapping[tuple[Assignment, Assignment], set[UUID | None]]

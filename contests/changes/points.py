@@ -8,7 +8,6 @@ from typing import NamedTuple
 from uuid import UUID
 
 from config.shared.contests import contests
-from contests.access import EVERYTHING
 from contests.models import Activity, ManualGrade
 from contests.scoreboard.board import board_of
 from contests.scoreboard.changes import Changes
@@ -18,6 +17,7 @@ from contests.situations.setup import Setup
 from contests.situations.situation import Difference
 from contests.standings.compute import EMPTY, POINTS, Row, Rules, counted, team_row
 from contests.standings.points import DIGITS, Problem, format_points
+from contests.visibility.access import EVERYTHING
 from judging.models import Submission
 from judging.text import many
 

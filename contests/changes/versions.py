@@ -5,13 +5,13 @@ from pathlib import PurePosixPath
 from uuid import UUID
 from zipfile import ZipInfo
 
-from contests.access import Role
 from contests.changes.effects import PROBLEMS, Effect
 from contests.changes.sentences import teams_word
 from contests.models import VersionOrigin
 from contests.situations.secrets import TEAMS, Reader
 from contests.situations.setup import Setup
 from contests.situations.situation import State
+from contests.visibility.access import Role
 from judging.files import open_file
 from judging.files.blobs import has_content
 from judging.models import StoredFile, present_versions

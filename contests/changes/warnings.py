@@ -6,11 +6,9 @@ from dataclasses import replace
 from datetime import datetime
 from itertools import product
 
-from contests.access import WITH_TEST_DATA, Feedback
 from contests.accounts.login_addresses import logins_in
 from contests.changes.effects import PROBLEMS, Effect
 from contests.changes.sentences import moment, names_of, teams_word
-from contests.hidden_twins import past_of
 from contests.models import options_of
 from contests.models.options import is_in_networks
 from contests.problems.offered import allowed
@@ -20,6 +18,8 @@ from contests.problems.time_factors import other_limits
 from contests.situations.setup import Setup
 from contests.standings.compute import MINUTE, POINTS
 from contests.standings.timetable import Timetable
+from contests.visibility.access import WITH_TEST_DATA, Feedback
+from contests.visibility.hidden_twins import past_of
 from judging.json_documents import read_object
 from judging.models import Result, Verification, present_versions
 from judging.text import listed, many

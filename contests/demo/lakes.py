@@ -13,10 +13,10 @@ from django.db import connections
 
 from config.shared.accounts import demo_passwords
 from config.shared.database import database_now
-from contests.clarifications import questions as clarifications
 from contests.demo.api_client import Caller, Unexpected
 from contests.demo.seed import TEAM, Part, make_problem
 from contests.demo.solutions import SOLUTIONS, Solution
+from contests.features.clarifications import questions as clarifications
 from contests.models import Activity, Assignment, Organization, Participant, Round
 from contests.pools.routing import assign
 from contests.schedule.contest_changes import FollowTimes

@@ -11,10 +11,10 @@ from pathlib import Path
 from typing import Any
 from uuid import UUID
 
-from config.standalone.local_runner import refusal_of
-from config.standalone.processes import Child, Died
-from config.standalone.signals import ignore_signals
-from config.standalone.waiting import answers, is_free, wait_until
+from config.operations.standalone.local_runner import refusal_of
+from config.operations.standalone.processes import Child, Died
+from config.operations.standalone.signals import ignore_signals
+from config.operations.standalone.waiting import answers, is_free, wait_until
 from contests.demo.api_client import Caller
 from judging import queue
 from runners.agent.client.identity import Identity, load_identity
@@ -63,7 +63,7 @@ class Programs:
         if sys.dont_write_bytecode or _is_compiled("config.urls"):
             yield
             return
-        argv = [sys.executable, "-c", "import config.asgi, config.urls, config.server.worker"]
+        argv = [sys.executable, "-c", "import config.asgi, config.urls, config.operations.server.worker"]
         child = Child("The compiler", argv, log=self.folder / "server.log", env={})
         try:
             yield

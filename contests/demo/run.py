@@ -10,8 +10,8 @@ from django.core.management import call_command
 from django.db import connections
 from rich.console import Console
 
-from config.standalone.processes import Died
-from config.standalone.signals import interrupt_at_signals
+from config.operations.standalone.processes import Died
+from config.operations.standalone.signals import interrupt_at_signals
 from contests.demo import lakes, seed
 from contests.demo.api_client import Caller
 from contests.demo.lost_lease import report_late

@@ -7,7 +7,6 @@ from uuid import UUID
 from zoneinfo import ZoneInfo
 
 from config.shared.database import database_now
-from contests.access import Role, access_to, clock_start, has_started
 from contests.accounts.admission import copy_admissions
 from contests.accounts.personal_codes import new_placeholders
 from contests.models import Activity, Assignment, GroupProfile, Participant, Round, TeamProfile
@@ -25,6 +24,7 @@ from contests.schedule.plan import Consent, Plan
 from contests.schedule.store import AS_REQUESTED, lock_contest, save_change, schedule_of
 from contests.schedule.values import PartTimes, PlacedProblem, Schedule
 from contests.scoreboard.board import assignments_of
+from contests.visibility.access import Role, access_to, clock_start, has_started
 from judging.transactions import one_transaction
 from runners.keys import new_id
 

@@ -12,7 +12,6 @@ from django.db import IntegrityError
 
 from config.shared.database import database_now
 from config.shared.limit import Limit
-from contests.access import has_started
 from contests.errors import ContestHasBegun, PackageRefused, RosterMoved, SentOutside, TimesRefused
 from contests.importing import participant_import
 from contests.importing.contest_package import ContestPackage
@@ -28,6 +27,7 @@ from contests.schedule.plan import Plan
 from contests.schedule.store import AS_REQUESTED, lock_contest, preview, write_plan
 from contests.schedule.values import KEEP, PartTimes, Schedule, shifted
 from contests.standings.late import LatePenalty
+from contests.visibility.access import has_started
 from judging.files import store
 from judging.models import StoredFile
 from judging.text import many

@@ -14,7 +14,6 @@ from django.contrib.postgres.fields import ArrayField
 from django.core.exceptions import ValidationError
 from django.db import models
 
-from contests.access import clock_start
 from contests.errors import PackageRefused
 from contests.importing.documents import Record
 from contests.models import Activity, Assignment, ContestOptions, options_of
@@ -26,6 +25,7 @@ from contests.publishing.medals import read_shares
 from contests.schedule.part_changes import MOST_EXTRA_MINUTES
 from contests.schedule.store import schedule_of
 from contests.standings.late import ALL
+from contests.visibility.access import clock_start
 from judging.text import storable
 
 SETTINGS_KEY, PARTS_KEY, FACTORS_KEY = "assize_settings", "assize_parts", "assize_time_factors"

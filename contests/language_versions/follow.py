@@ -10,12 +10,12 @@ from uuid import UUID
 from django.db.models import Q
 
 from config.shared.database import Clock
-from contests.access import ended_now
 from contests.language_versions.lanes import OWNER, USES_COMPILERS, lock_contest, store, with_practice
 from contests.language_versions.offers import Route, Supply
 from contests.language_versions.rules import Standing, first_version, next_version
 from contests.language_versions.use import LanguageUse
 from contests.models import Activity, LanguageVersion
+from contests.visibility.access import ended_now
 from judging.models import Lane
 from judging.queue.background.batches import each_safely
 from judging.transactions import one_read, one_transaction

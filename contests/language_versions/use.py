@@ -9,10 +9,10 @@ from django.core.cache import cache
 from django.db import connection
 from django.db.models import Count, Q, QuerySet
 
-from contests.access import ended_now, in_exam_mode, started_now
 from contests.language_versions.lanes import lanes_of, with_practice
 from contests.models import Assignment
 from contests.models.options import ContestKind
+from contests.visibility.access import ended_now, in_exam_mode, started_now
 from judging.models import Lane, Result, Verification, VerificationState
 from runners.agent.rules.language_versions import language_and_version, names_of_compiler, tool_pattern
 

@@ -4,7 +4,6 @@
   drafts identify a problem by the id of its lane instead.
 """
 
-from contests.access import Feedback
 from contests.models.accounts import AccountOwner, Registration, RegistrationMode, RegistrationPolicy
 from contests.models.clarifications import Clarification, TakenMatter
 from contests.models.colleagues import Colleague, Invitation
@@ -35,6 +34,7 @@ from contests.models.submissions import AFTER_THE_END, ContestSubmission, Submis
 from contests.models.teams import Admission, JoinRequest, Participant, TeamProfile, UnlistedTeam
 from contests.models.webhooks import MessageState, Webhook, WebhookMessage
 from contests.models.writing import DraftFile, ProblemDraft
+from contests.visibility.access import Feedback
 
 __all__ = [
     "AFTER_THE_END",

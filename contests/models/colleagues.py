@@ -8,7 +8,7 @@ from runners.keys import new_id
 
 
 class Colleague(models.Model):
-    """An account that can do everything in one class. `contests.visibility` gives it its permissions and its limit."""
+    """An account that can do everything in one class. `contests.visibility.lookups` gives it its permissions and its limit."""
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
     activity = models.ForeignKey(Activity, on_delete=models.CASCADE, related_name="colleagues")

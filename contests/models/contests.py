@@ -13,10 +13,10 @@ from django.db.models import Exists, F, Q
 from django.db.models.functions import Now
 
 from config.shared.prepared import Parameter, prepared
-from contests.access import Feedback, level_for_newcomers, part_of
 from contests.standings.compute import MINUTE, Scoring
 from contests.standings.late import ALL, LatePenalty
 from contests.standings.timetable import Timetable
+from contests.visibility.access import Feedback, level_for_newcomers, part_of
 from judging.models import Lane, Problem, ProblemVersion
 from judging.models.submissions import PRIORITIES
 from judging.rules.states import Priority
@@ -49,7 +49,7 @@ class Organization(models.Model):
 
 
 class Operator(models.Model):
-    """An operator's account that belongs to one organization and sees nothing of another (contests.visibility)."""
+    """An operator's account that belongs to one organization and sees nothing of another (contests.visibility.lookups)."""
 
     user = models.OneToOneField(settings.AUTH_USER_MODEL, on_delete=models.CASCADE, related_name="operates")
     organization = models.ForeignKey(Organization, on_delete=models.PROTECT, related_name="operators", verbose_name="organizer")

@@ -8,7 +8,7 @@ from runners.keys import new_id
 
 
 class Finding(models.TextChoices):
-    """The state of a check. `contests/opinions/rules.py` decides."""
+    """The state of a check. `contests/features/opinions/rules.py` decides."""
 
     ASKED = "asked"
     """No other runner has given an opinion yet."""

@@ -8,8 +8,8 @@ from django.contrib.postgres.fields import ArrayField
 from django.core.exceptions import ValidationError
 from django.db import models
 
-from contests.access import Feedback, level_for_newcomers
 from contests.models.contests import Activity
+from contests.visibility.access import Feedback, level_for_newcomers
 
 
 class ContestKind(models.TextChoices):

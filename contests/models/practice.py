@@ -1,4 +1,4 @@
-"""Which contest and which problems are the copies in which any account practises (contests/practice/)."""
+"""Which contest and which problems are the copies in which any account practises (contests/features/practice/)."""
 
 from collections.abc import Collection
 from uuid import UUID

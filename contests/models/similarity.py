@@ -8,7 +8,7 @@ from contests.models.contests import Assignment
 class SimilarityReport(models.Model):
     """The last comparison of a problem's programs. It names submissions and lines, and holds nothing of their text.
 
-    contests/similarity/reports.py describes `pairs`, `groups` and `left_out`. It may be deleted at any time.
+    contests/features/similarity/reports.py describes `pairs`, `groups` and `left_out`. It may be deleted at any time.
     """
 
     assignment = models.OneToOneField(Assignment, on_delete=models.CASCADE, primary_key=True, related_name="+")

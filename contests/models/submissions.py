@@ -118,7 +118,7 @@ class ContestSubmission(models.Model):
     measure = models.TextField()
     """A `Measure`, or empty."""
 
-    # Set by contests/secrecy.py, which also empties what these hide.
+    # Set by contests/visibility/secrecy.py, which also empties what these hide.
     is_withheld = False
     """An exam hides its result from the reader."""
     contested = False

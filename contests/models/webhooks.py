@@ -32,7 +32,7 @@ class PauseCause(models.TextChoices):
 
 
 class Webhook(models.Model):
-    """An address that gets the verdicts of one contest, or of all. Its secret is not stored: see contests/webhooks/signing.py."""
+    """An address that gets the verdicts of one contest, or of all. Its secret is not stored: see contests/features/webhooks/signing.py."""
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
     url = models.CharField(max_length=LONGEST_URL)

@@ -11,10 +11,10 @@ from django.db.models.lookups import GreaterThan, LessThanOrEqual
 
 from config.shared.database import Clock
 from config.shared.prepared import InArray, Parameter, prepared
-from contests.access import ended_now, in_exam_mode, started_now
 from contests.models import Activity, Assignment, Reservation
 from contests.models.options import ContestKind
-from contests.visibility import may_go_on, not_over
+from contests.visibility.access import ended_now, in_exam_mode, started_now
+from contests.visibility.lookups import may_go_on, not_over
 from judging.capacity import ExpectedWork
 from judging.rules.states import Priority
 

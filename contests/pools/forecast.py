@@ -16,11 +16,11 @@ from django.db.models.functions import Greatest, Least
 
 from config.shared.database import database_now
 from config.shared.prepared import InArray, Parameter, prepared
-from contests.access import window_of
 from contests.models import Activity, Assignment, Participant, Round
 from contests.models.options import ContestKind
 from contests.pools.expected import CAN_WAIT, END, START, expected_work, reserved_pools, work_of
 from contests.standings.points import ACCEPTED
+from contests.visibility.access import window_of
 from judging.capacity import SOON, Demand, Survey
 from judging.models import Job, Lane, Result
 from judging.models.job_times import busy_seconds, with_lease

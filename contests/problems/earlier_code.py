@@ -8,8 +8,8 @@ from uuid import UUID
 
 from django.db.models import Max, Min, QuerySet
 
-from contests.access import ended_now
 from contests.problems.own_types import is_own_type
+from contests.visibility.access import ended_now
 from judging.capacity import declared_judges
 from judging.models import Lane, Result
 

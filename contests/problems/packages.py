@@ -18,7 +18,6 @@ from django.db.models.functions import Concat
 
 from config.shared import scratch_folders
 from config.shared.database import database_now
-from contests.access import has_started
 from contests.errors import ContestHasBegun, PackageRefused, ProblemInUse
 from contests.models import Activity, Assignment, Round, VersionOrigin
 from contests.models.problems import add_answers
@@ -31,6 +30,7 @@ from contests.problems.statements.sources import undecodable
 from contests.problems.stored_findings import records_of
 from contests.problems.twins import keep_hiding
 from contests.standings.points import SCALED, asks_to_scale
+from contests.visibility.access import has_started
 from judging.errors import NotFound
 from judging.files import problem_versions, store
 from judging.files.blobs import has_content

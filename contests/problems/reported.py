@@ -8,8 +8,8 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from contests.problems.unit_tests import unit_tests_of
-from contests.secrecy import BEFORE_ANY_TEST
 from contests.standings.points import TOLERANCE, add_points
+from contests.visibility.secrecy import BEFORE_ANY_TEST
 from judging.files import open_file
 from judging.json_documents import read_object
 from judging.models import Attachment, Job, Result, StoredFile
@@ -56,7 +56,7 @@ class Subtask:
 
 @dataclass(frozen=True, slots=True)
 class Details:
-    """Everything that the runner reported. `contests.access.feedback_for` says who may read which part."""
+    """Everything that the runner reported. `contests.visibility.access.feedback_for` says who may read which part."""
 
     tests: tuple[Test, ...] = ()
     subtasks: tuple[Subtask, ...] = ()

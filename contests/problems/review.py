@@ -8,7 +8,6 @@ from uuid import UUID
 from django.db.models import Exists, OuterRef, Q, TextField
 from django.db.models.functions import Cast
 
-from contests.access import is_exam
 from contests.models import Assignment, StatementPdf, VersionOrigin
 from contests.models.problems import CONVERSION_REVISION, CheckedWarnings, add_answers
 from contests.problems.guesses import Guesses, may_stand_in
@@ -17,6 +16,7 @@ from contests.problems.packages import time_limit
 from contests.problems.statements import Statement, statement_of
 from contests.problems.stored_findings import stored_findings
 from contests.standings.compute import POINTS, Scoring
+from contests.visibility.access import is_exam
 from judging.models import ProblemVersion, PromiseState, VerificationItem, present_versions
 from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import has_demands, must_pass

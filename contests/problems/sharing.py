@@ -8,7 +8,7 @@ from config.shared.limit import Limit, reaches
 from config.shared.turns import take_slug
 from contests.models import Activity, Assignment, VersionOrigin
 from contests.models.external_ids import keep_problem_id, problem_ids
-from contests.operator_sight import is_used_beyond
+from contests.visibility.operator_sight import is_used_beyond
 from judging.errors import StillUsed
 from judging.models import FactsSupplement, JudgeImage, Lane, Problem, ProblemVersion, VersionDigests, VersionFacts
 

@@ -9,13 +9,13 @@ from pathlib import PurePosixPath
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
 from config.shared.database import Clock
-from contests.access import ended_now
 from contests.models import Assignment, options_of
 from contests.pools.routing import with_factors
 from contests.problems.evidence import MEASURING, SYSTEM, Evidence, can_be_tried, evidence_of, has_checker, pythons_of
 from contests.problems.packages import with_time_limit
 from contests.problems.statements import Statement, statement_of
 from contests.tasks import Queue, task
+from contests.visibility.access import ended_now
 from judging import queue, verification
 from judging.errors import Refusal
 from judging.models import LeaseToken, ProblemVersion, PromiseState, Verification, VerificationState

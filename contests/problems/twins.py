@@ -4,9 +4,9 @@ from typing import NamedTuple
 from uuid import UUID
 
 from config.shared.database import database_now, prepared_cursor
-from contests.hidden_twins import OWN_PROBLEMS, secret_twins, twins_among
 from contests.models import Activity
 from contests.models.problems import InheritedHiding
+from contests.visibility.hidden_twins import OWN_PROBLEMS, secret_twins, twins_among
 
 # A copy for practice is left out: it shows no more than its original says. So are two contests that no account can both reach.
 # So are other organizers' contests: by listing a login, anybody could otherwise learn which problems they keep secret.

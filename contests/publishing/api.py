@@ -13,8 +13,8 @@ from rest_framework.response import Response
 from config.shared.database import database_now
 from contests import publishing
 from contests.api.base import is_operator, only_of
-from contests.hidden_twins import secret_lanes_of
 from contests.models import Publication
+from contests.visibility.hidden_twins import secret_lanes_of
 from judging.api.base import PeopleViewSet, account
 from judging.api.documents import Document
 from judging.api.fields import Instant

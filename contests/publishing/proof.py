@@ -17,12 +17,12 @@ from uuid import UUID
 
 from django.conf import settings
 
-from contests.access import Role, access_to, feedback_for
 from contests.audited import ever_audited_of, lanes_of
 from contests.models import Publication, options_of
 from contests.publishing.anchor import anchors_of, export_head, threads_of_teams
 from contests.standings.reports import needed_reports
 from contests.submissions.rejudgings import held_rejudgings
+from contests.visibility.access import Role, access_to, feedback_for
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.json_documents import read_object
 from judging.ledger.records import BLANK_DOCUMENTS, DOCUMENTS, Record

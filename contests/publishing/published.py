@@ -13,7 +13,6 @@ from django.db.models import Q, QuerySet
 from config.shared.database import Clock, database_now
 from config.shared.limit import Limit, reaches
 from config.shared.signing import signed
-from contests.access import Role, access_to
 from contests.errors import PublicationWithdrawn
 from contests.models import Activity, Participant, Publication, PublicationWithdrawal
 from contests.publishing.corrections import has_same_points
@@ -21,6 +20,7 @@ from contests.publishing.ranking import medals_of, ranking_of
 from contests.publishing.results import results
 from contests.publishing.standings import as_version_1, as_version_2, as_version_9, basis_of, digest
 from contests.standings.published import WITH_POINTS_FOR_ACCEPTED, Document, table_of
+from contests.visibility.access import Role, access_to
 from judging.errors import NotFound
 from judging.text import storable
 from judging.transactions import one_transaction
@@ -35,7 +35,7 @@ class Comparison:
 
 
 def published_in(user: User, slug: str, *, everything: bool, only: Limit | None) -> QuerySet[Publication]:
-    """Return an activity's publications, newest first, for who takes part; `everything` as in contests.visibility.
+    """Return an activity's publications, newest first, for who takes part; `everything` as in contests.visibility.lookups.
 
     Operators see those that were withdrawn, too. Everybody else sees none while any result or problem is hidden from the teams.
     Raises NotFound for an activity that is not theirs to read, as for an unknown one, and after as much work.

@@ -6,7 +6,6 @@ from collections.abc import Mapping
 from typing import Any
 from uuid import UUID
 
-from contests.access import clock_start
 from contests.models import Activity, ManualGrade, Participant, disqualification_of
 from contests.publishing.results import Rows
 from contests.scoreboard.board import assignments_of
@@ -16,6 +15,7 @@ from contests.standings.on_record import SHOWN_TEXTS, grade_member, version_memb
 from contests.standings.personal import late_rule, personal_rule
 from contests.standings.points import as_configured
 from contests.standings.published import VERSION, problem_of, subtasks_in
+from contests.visibility.access import clock_start
 from judging.json_documents import read_object
 from judging.ledger.records import canonical
 from judging.models import Result

@@ -4,11 +4,11 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from uuid import UUID
 
-from contests.access import has_ended, has_started, is_frozen
 from contests.errors import ClockRuns, InterruptionsOverlap, TimesRefused
 from contests.schedule.contest_changes import end_later, require_started
 from contests.schedule.values import Change, Schedule, Stop
 from contests.standings.compute import NO_TIME
+from contests.visibility.access import has_ended, has_started, is_frozen
 from judging.errors import NotFound
 from runners.keys import new_id
 

@@ -6,10 +6,10 @@ from datetime import datetime
 from enum import IntEnum
 from functools import cache
 
-from contests.access import Phase, Window, clock_start, is_frozen, withheld_parts
 from contests.schedule.values import PlacedProblem, Schedule, SentSubmission
 from contests.standings.compute import Rules, Submission
 from contests.standings.timetable import Part, team_clock
+from contests.visibility.access import Phase, Window, clock_start, is_frozen, withheld_parts
 
 
 class Exposure(IntEnum):

@@ -3,12 +3,12 @@
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
-from contests.access import has_ended, has_started, is_frozen, is_revealed_early
 from contests.errors import ContestHasBegun, ContestNotRunning, EndsTooSoon, ExtraTimeRuns, NotFrozen, TimesRefused
 from contests.schedule.part_changes import extra_minutes_until, new_long_windows, with_extra_time
 from contests.schedule.values import KEEP, Change, Keep, PartTimes, Pause, PlacedProblem, Schedule, shifted
 from contests.standings.compute import MINUTE, NO_TIME
 from contests.standings.timetable import Phase
+from contests.visibility.access import has_ended, has_started, is_frozen, is_revealed_early
 from judging.errors import NotAllowed
 
 NOTICE = timedelta(seconds=30)

@@ -5,11 +5,11 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo
 
-from contests.access import clock_start, window_of
 from contests.errors import TimesRefused
 from contests.schedule.contest_changes import SetTimes
 from contests.schedule.part_changes import AddProblems, ends_too_late
 from contests.schedule.values import Change, PartTimes, PlacedProblem, Schedule
+from contests.visibility.access import clock_start, window_of
 
 DAY = timedelta(days=1)
 WEEK = timedelta(days=7)

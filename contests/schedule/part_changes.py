@@ -5,11 +5,11 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from uuid import UUID
 
-from contests.access import Window, window_of
 from contests.errors import TimesRefused
 from contests.schedule.values import KEEP, Change, Keep, PartTimes, PlacedProblem, Schedule, SentSubmission, TeamInPart
 from contests.standings.compute import MINUTE
 from contests.standings.late import LatePenalty
+from contests.visibility.access import Window, window_of
 from judging.errors import NotFound
 
 MOST_EXTRA_MINUTES = 365 * 24 * 60

@@ -5,13 +5,13 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 
 from config.shared.confirmation import digest_of, is_confirmed
-from contests.access import Phase, has_ended, has_started
 from contests.errors import SentOutside, TimesRefused
 from contests.schedule import consequences
 from contests.schedule.consequences import PartChange, ProblemChange, WindowChange
 from contests.schedule.part_changes import GiveExtraTime, ends_too_late, new_long_windows, starts_too_early, with_extensions_kept
 from contests.schedule.values import Change, PartTimes, Schedule, SentSubmission
 from contests.standings.timetable import Part
+from contests.visibility.access import Phase, has_ended, has_started
 from judging.text import many
 
 

@@ -11,7 +11,7 @@ from contests.schedule.contest_changes import Reveal, SetTimes
 from contests.schedule.kinds import Kind
 from contests.schedule.store import change_times, create_contest, lock_contest
 from contests.submissions.locks import lock_out_senders
-from contests.visibility import retire_colleagues
+from contests.visibility.lookups import retire_colleagues
 from judging.errors import StillUsed
 from judging.models import Lane, Submission
 from judging.models.answers import blank_answers

@@ -13,7 +13,6 @@ from django.db.models import F, Max, Q, QuerySet
 from config.shared.atomic import after_commit
 from config.shared.database import database_now
 from config.shared.signing import signed, signer
-from contests.access import withheld_parts
 from contests.accounts.admission import require_admitted
 from contests.changes.path import SentMeanwhile, current_attempt, make_change
 from contests.errors import ExtraTimeRuns, WindowClosed
@@ -37,6 +36,7 @@ from contests.schedule.contest_changes import FollowTimes
 from contests.schedule.plan import Consent, Plan, plan_change
 from contests.schedule.values import Change, PartTimes, Pause, PlacedProblem, Schedule, SentSubmission, Stop, TeamInPart
 from contests.scoreboard.stored import assignments_of
+from contests.visibility.access import withheld_parts
 from judging.errors import NotFound, Refusal
 from judging.models import Lane, Submission
 from judging.queue.exclude import include_all

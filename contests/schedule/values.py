@@ -8,10 +8,10 @@ from functools import cached_property
 from typing import Self
 from uuid import UUID
 
-from contests.access import Feedback, part_of
 from contests.standings.compute import MINUTE
 from contests.standings.late import LatePenalty
 from contests.standings.timetable import Timetable
+from contests.visibility.access import Feedback, part_of
 from judging.errors import NotFound
 
 TeamInPart = tuple[str | None, str | None]
@@ -81,7 +81,10 @@ class SentSubmission:
 
 @dataclass(frozen=True)
 class Schedule:
-    """A contest's times. The rules in `contests.access` take it in place of a contest, so a plan sees what the pages will see."""
+    """A contest's times.
+
+    The rules of access take it in place of a contest, so a plan sees what the pages will see.
+    """
 
     id: UUID
     title: str

@@ -7,7 +7,6 @@ from functools import cached_property, lru_cache
 from typing import NamedTuple
 from uuid import UUID
 
-from contests.access import Access, clock_start
 from contests.models import Activity, Assignment, Participant
 from contests.models.options import ContestKind, kind_of
 from contests.scoreboard.facts import present_points
@@ -17,6 +16,7 @@ from contests.scoreboard.stored import assignments_of, read_teams, rules_of
 from contests.scoreboard.submissions import Reading, as_judged_by
 from contests.standings.compute import MINUTE, POINTS, Row, Rules, Scoring, Standings, standings
 from contests.standings.points import Problem
+from contests.visibility.access import Access, clock_start
 
 __all__ = ["COLORS", "POINTS", "Balloon", "Board", "assignments_of", "balloon", "board_of", "rules_of", "standings_if"]
 

@@ -9,7 +9,6 @@ from uuid import UUID, uuid4
 
 import structlog
 
-from contests.access import Access, clock_start
 from contests.models import Activity, Assignment, Participant
 from contests.scoreboard.changes import Changes, Position, changes_since, sees_committed_state
 from contests.scoreboard.clocks import team_clocks
@@ -21,6 +20,7 @@ from contests.scoreboard.stored import StoredTeam, assignments_of, read_teams, r
 from contests.scoreboard.submissions import Reading
 from contests.standings.compute import Rules
 from contests.standings.points import Judged, Problem
+from contests.visibility.access import Access, clock_start
 
 BATCH = 500
 """So many teams are read at once. A request that runs out of time leaves the rest to the next one."""

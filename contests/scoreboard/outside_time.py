@@ -6,10 +6,10 @@ from enum import StrEnum
 from typing import Any
 from uuid import UUID
 
-from contests.access import clock_start
 from contests.models import Activity, ContestSubmission
 from contests.scoreboard.stored import rules_of
 from contests.standings import compute
+from contests.visibility.access import clock_start
 
 
 class Outside(StrEnum):

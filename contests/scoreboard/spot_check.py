@@ -8,13 +8,13 @@ from time import monotonic
 from django.db.models import CharField
 from django.db.models.functions import Cast
 
-from contests.access import clock_start
 from contests.models import Activity, Assignment, Participant
 from contests.scoreboard.facts import PresentVersion, present_points
 from contests.scoreboard.ranking import Entry
 from contests.scoreboard.stored import StoredTeam, assignments_of, read_teams, rules_of
 from contests.scoreboard.submissions import Reading
 from contests.standings.compute import Rules
+from contests.visibility.access import clock_start
 
 TEAMS = 25
 """One look at the scoreboard reads at most this many teams again, so its cost does not grow with the contest."""

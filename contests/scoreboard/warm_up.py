@@ -3,9 +3,9 @@
 from django.db.models import Count
 
 from config.shared.database import database_now
-from contests.access import Role, access_to, ended_now, started_now
 from contests.models import Activity
 from contests.scoreboard.board import board_of
+from contests.visibility.access import Role, access_to, ended_now, started_now
 
 MOST_CONTESTS = 8
 """A school has a hundred running classes. Only the largest contests take long enough to matter."""

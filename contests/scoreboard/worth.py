@@ -3,11 +3,11 @@
 from collections.abc import Iterable
 from uuid import UUID
 
-from contests.access import Access
 from contests.models import Activity, Assignment
 from contests.scoreboard.facts import present_points
 from contests.scoreboard.live import live_contest
 from contests.standings.points import Problem
+from contests.visibility.access import Access
 
 
 def problems_of(assignments: Iterable[Assignment]) -> dict[UUID, Problem]:

@@ -5,7 +5,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Hashable
 from contextlib import asynccontextmanager
 from typing import NamedTuple
 
-from config.server.wsgi_request import CallerGone
+from config.operations.server.wsgi_request import CallerGone
 
 LONGEST_REST_SECONDS = 0.3
 """An answer should come within half a second. Urgent keys rest half as long: a team's request waits for two of them."""

@@ -12,11 +12,11 @@ from django.http import HttpResponse
 from rest_framework.authentication import CSRFCheck
 
 from config.db_backend.call import limited
-from config.server.admission import Rank
-from config.server.process import ServerProcess
-from config.server.threads import in_thread
-from config.server.wsgi_request import Answer, Environ, Receive, Scope, environ_of
-from config.server.wsgi_stream import ask
+from config.operations.server.admission import Rank
+from config.operations.server.process import ServerProcess
+from config.operations.server.threads import in_thread
+from config.operations.server.wsgi_request import Answer, Environ, Receive, Scope, environ_of
+from config.operations.server.wsgi_stream import ask
 from contests.serving.batches import Answers, Batches, Turns
 from contests.serving.logins import logged_in
 from contests.site.drafts import SentDraft, save, save_drafts

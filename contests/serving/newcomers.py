@@ -10,10 +10,10 @@ from config.db_backend.call import limited
 from config.shared.database import database_now
 from config.shared.prepared import InArray, Parameter, prepared
 from contests.accounts.login_addresses import Visit, note_visits
-from contests.hidden_twins import secret_lanes
 from contests.models import Activity, Participant
 from contests.registry import PERSONAL
 from contests.serving.logins import logged_in
+from contests.visibility.hidden_twins import secret_lanes
 from judging.errors import Refusal
 from judging.transactions import one_read
 

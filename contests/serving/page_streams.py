@@ -18,17 +18,17 @@ from django.db.models import F, QuerySet
 from django.http import QueryDict
 
 from config.db_backend.call import limited
-from config.server.admission import Admission, Rank
-from config.server.mass_writing import Updates, write_to_all
-from config.server.server_sent import Connection, Event
-from config.server.threads import Pools, in_thread
-from config.server.wsgi_request import Answer, CallerGone, Receive, Scope, Send, Wsgi
-from config.server.wsgi_stream import send_whole, watched
+from config.operations.server.admission import Admission, Rank
+from config.operations.server.mass_writing import Updates, write_to_all
+from config.operations.server.server_sent import Connection, Event
+from config.operations.server.threads import Pools, in_thread
+from config.operations.server.wsgi_request import Answer, CallerGone, Receive, Scope, Send, Wsgi
+from config.operations.server.wsgi_stream import send_whole, watched
 from config.shared.prepared import InArray, Parameter, prepared
-from contests.access import Role
 from contests.serving.stream_readers import StreamReaders
 from contests.serving.watched_contest import WatchedContest
 from contests.site.live.subscription import Reader, Subscription
+from contests.visibility.access import Role
 from judging import notify
 from judging.errors import Refusal
 from judging.models import Submission

@@ -2,11 +2,11 @@
 
 import re
 
-from config.server.admission import DRAFTS
-from config.server.process import ServerProcess
-from config.server.transfers import is_short
-from config.server.wsgi_request import Receive, Scope, Send
-from config.server.wsgi_stream import send_whole
+from config.operations.server.admission import DRAFTS
+from config.operations.server.process import ServerProcess
+from config.operations.server.transfers import is_short
+from config.operations.server.wsgi_request import Receive, Scope, Send
+from config.operations.server.wsgi_stream import send_whole
 from contests.serving.drafts import DraftBatches
 from contests.serving.newcomers import newcomers
 from contests.serving.page_streams import PageStreams

@@ -25,10 +25,10 @@ from django.http import HttpRequest, HttpResponse, parse_cookie
 from django.middleware.csrf import CsrfViewMiddleware, get_token
 from django.utils.translation import get_language_from_request
 
-from config.server.mass_writing import Updates
-from config.server.threads import in_thread
-from config.server.wsgi_request import Answer, Scope, Wsgi, declared_length, environ_of, headers_of
-from config.server.wsgi_stream import Stream, begin
+from config.operations.server.mass_writing import Updates
+from config.operations.server.threads import in_thread
+from config.operations.server.wsgi_request import Answer, Scope, Wsgi, declared_length, environ_of, headers_of
+from config.operations.server.wsgi_stream import Stream, begin
 from config.shared.pages.blanks import Blank, Pieces
 from config.shared.pages.theme import THEMES
 from contests.serving.batches import Answers, Batches, Turns

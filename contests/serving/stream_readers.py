@@ -13,17 +13,17 @@ from django.db.models.functions import Cast
 from django.http import parse_cookie
 
 from config.db_backend.call import limited
-from config.server.threads import Pools, in_thread
-from config.server.wsgi_request import Scope, Wsgi, environ_of, headers_of
-from config.server.wsgi_stream import ask
+from config.operations.server.threads import Pools, in_thread
+from config.operations.server.wsgi_request import Scope, Wsgi, environ_of, headers_of
+from config.operations.server.wsgi_stream import ask
 from config.shared.database import database_now
 from config.shared.prepared import InArray, Parameter, prepared
-from contests.access import Role
 from contests.models import Activity, Computer, Participant
 from contests.serving.batches import Answers, Batches, Turns
 from contests.serving.logins import logged_in
 from contests.site.confinement import COOKIE, computer_at, confined_contest, is_plainly_in_room, is_working
 from contests.site.live.subscription import READER, Reader
+from contests.visibility.access import Role
 from judging.errors import StorageUnavailable
 from judging.transactions import one_read
 

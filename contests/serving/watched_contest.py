@@ -11,8 +11,8 @@ from itertools import filterfalse
 from operator import methodcaller
 from typing import Any, NamedTuple, cast
 
-from config.server.mass_writing import write_to_all
-from config.server.server_sent import Connection, State, Update, Version
+from config.operations.server.mass_writing import write_to_all
+from config.operations.server.server_sent import Connection, State, Update, Version
 from contests.site.live.own_parts import OwnParts
 from contests.site.live.page import PageState
 from contests.site.live.subscription import Subscription

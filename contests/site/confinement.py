@@ -27,7 +27,7 @@ from contests.models import Activity, Computer, Participant, options_of
 from contests.models.options import confined_contests, is_in_networks
 from contests.standings.timetable import Phase, Timetable
 from contests.submissions.submit import arrival
-from contests.visibility import HELPER, JURY, limit_of
+from contests.visibility.lookups import HELPER, JURY, limit_of
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.transactions import one_transaction, side_write
 

@@ -11,14 +11,14 @@ from django.utils.timesince import timeuntil
 from django.views.decorators.http import require_safe
 
 from config.shared.database import database_now
-from contests.access import has_ended, has_started
 from contests.accounts import joining
 from contests.models import Activity, Participant
 from contests.models.contest_api import postponed
 from contests.registry import FINAL_RESULTS
 from contests.scoreboard.board import assignments_of
 from contests.site.viewer import viewer_from_afar
-from contests.visibility import known_to
+from contests.visibility.access import has_ended, has_started
+from contests.visibility.lookups import known_to
 
 ALWAYS = datetime.min.replace(tzinfo=UTC)
 """The start of a contest that has none."""

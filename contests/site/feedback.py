@@ -2,7 +2,6 @@
 
 from typing import Any
 
-from contests.access import FeedbackAccess
 from contests.models import ContestSubmission
 from contests.problems.reported import Test, first_failed_of
 from contests.site.sample_runs import ReportedRuns
@@ -10,7 +9,8 @@ from contests.site.viewer import Viewer
 from contests.standings.points import ACCEPTED, Problem
 from contests.submissions.feedback import feedback_on
 from contests.submissions.short_messages import in_readers_language
-from contests.visibility import shown_metrics
+from contests.visibility.access import FeedbackAccess
+from contests.visibility.lookups import shown_metrics
 from judging.models import Job
 
 

@@ -19,7 +19,7 @@ from contests.site.feedback import feedback_of
 from contests.site.listing import listing_of
 from contests.site.submissions import entries
 from contests.site.viewer import Viewer, own_board, viewer_of
-from contests.visibility import PAGE
+from contests.visibility.lookups import PAGE
 from judging import files
 from judging.files.file_responses import saved
 from judging.files.source_text import is_binary

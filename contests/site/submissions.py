@@ -12,7 +12,6 @@ from django.utils.timesince import timesince
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop, ngettext
 
-from contests.access import Feedback, Role, feedback_for
 from contests.models import AFTER_THE_END, Activity, ContestSubmission, SubmissionKind, options_of
 from contests.models.options import is_class
 from contests.problems.outdated import outdated_among
@@ -30,7 +29,8 @@ from contests.standings.late import Lateness
 from contests.standings.points import ACCEPTED, Problem, format_points
 from contests.submissions.simplified import team_verdict
 from contests.submissions.team_report import props_for_team
-from contests.visibility import counting_job, counting_result, queued_job, shows_verdict, unjudgeable_because
+from contests.visibility.access import Feedback, Role, feedback_for
+from contests.visibility.lookups import counting_job, counting_result, queued_job, shows_verdict, unjudgeable_because
 from judging.capacity import Waiting, WaitsFor, waiting_of
 from judging.models import Job
 from judging.queue.finished_tests import at_test

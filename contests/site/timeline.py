@@ -4,10 +4,10 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import partial
 
-from contests.access import Window, is_revealed_early
 from contests.scoreboard.board import Balloon, Board
 from contests.site.parts import most_urgent
 from contests.site.viewer import Viewer
+from contests.visibility.access import Window, is_revealed_early
 
 CLOSEST = 2.6
 """How near two balloons may stand, in hundredths of the line."""

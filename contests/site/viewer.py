@@ -16,19 +16,19 @@ from config.shared.limit import reaches
 from config.shared.pages.blanks import Blank, is_for_newcomers
 from config.shared.pages.refusals import LoginNeeded
 from config.shared.prepared import Parameter, prepared
-from contests.access import Access, Phase, Role, Window, access_to, window_of
 from contests.accounts.admission import guarded_parts
 from contests.accounts.login_addresses import note_visit
-from contests.hidden_twins import secret_lanes_of
 from contests.models import Activity, Admission, Assignment, Interruption, Participant, countdown_pause_of, options_of
 from contests.models.practice import is_only_practice
 from contests.scoreboard.board import Board, board_of
-from contests.secrecy import OwnSubmissions, Secrecy
 from contests.site.confinement import require_in_room
 from contests.site.parts import PartState, PartView, most_urgent, part_view
 from contests.site.problem_set import ProblemSet, problem_set_of
 from contests.standings.timetable import Timetable
-from contests.visibility import HELPER, JURY, known_contest, limit_of, may
+from contests.visibility.access import Access, Phase, Role, Window, access_to, window_of
+from contests.visibility.hidden_twins import secret_lanes_of
+from contests.visibility.lookups import HELPER, JURY, known_contest, limit_of, may
+from contests.visibility.secrecy import OwnSubmissions, Secrecy
 
 DAY = 24 * 60 * 60
 SOON = timedelta(days=1)

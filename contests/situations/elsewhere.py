@@ -10,12 +10,12 @@ from functools import cache
 from typing import NamedTuple
 from uuid import UUID
 
-from contests.access import Role, feedback_for, has_ended, is_open_for_practice, level_for_newcomers
 from contests.models import options_of
 from contests.situations.secrets import PUBLIC, TEAMS, Readable, Reader, Secret, details_of, readable_by
 from contests.situations.setup import Setup, read_setup
 from contests.standings.compute import POINTS
 from contests.standings.timetable import Phase
+from contests.visibility.access import Role, feedback_for, has_ended, is_open_for_practice, level_for_newcomers
 
 GIVEN_AWAY = frozenset({Secret.STATEMENT, Secret.MODEL_SOLUTION, Secret.OWN_RESULTS, Secret.TESTS, Secret.FAILED_TEST_DATA})
 """The secrets that help to solve a problem in another place."""

@@ -10,8 +10,6 @@ from typing import NamedTuple
 from uuid import UUID
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING
-from contests.hidden_twins import JUST_BEFORE, secret_twins, sharing_secrets, upgraded_at
 from contests.models import Activity, Assignment, MissedProblem
 from contests.pools.expected import may_count_within
 from contests.problems.kept_verdicts import FINAL
@@ -20,6 +18,8 @@ from contests.problems.twins import read_twins
 from contests.scoreboard.board import Board, board_of
 from contests.standings.compute import POINTS
 from contests.standings.timetable import Window
+from contests.visibility.access import EVERYTHING
+from contests.visibility.hidden_twins import JUST_BEFORE, secret_twins, sharing_secrets, upgraded_at
 from judging.transactions import joint_transaction
 
 NOTED_WITHIN = timedelta(days=1)

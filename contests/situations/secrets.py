@@ -1,4 +1,4 @@
-"""What a reader can learn of each problem in one contest. `contests.access` and `contests.secrecy` decide, as for the pages."""
+"""Find what a reader can learn of each problem, by the rules of `contests.visibility`."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -6,11 +6,11 @@ from datetime import UTC, datetime
 from enum import Enum, auto
 from typing import NamedTuple
 
-from contests.access import Access, FeedbackAccess, Role, access_to, feedback_for
 from contests.models import options_of
-from contests.secrecy import contested_parts, is_contested
 from contests.situations.setup import Setup
 from contests.standings.timetable import Timetable
+from contests.visibility.access import Access, FeedbackAccess, Role, access_to, feedback_for
+from contests.visibility.secrecy import contested_parts, is_contested
 
 NOTHING = datetime.min.replace(tzinfo=UTC)
 ALL = datetime.max.replace(tzinfo=UTC)

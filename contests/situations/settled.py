@@ -8,7 +8,6 @@ from uuid import UUID
 
 from django.db.models import Q, QuerySet
 
-from contests.access import EVERYTHING
 from contests.models import Activity, ContestSubmission
 from contests.problems.doubts import ProblemState, readable_reviews
 from contests.problems.kept_verdicts import published_among
@@ -19,6 +18,7 @@ from contests.scoreboard.unfitting import unfitting_in
 from contests.situations.missed import missed_cells
 from contests.standings.compute import POINTS, Scoring, Submission, counted, team_row
 from contests.standings.points import ACCEPTED
+from contests.visibility.access import EVERYTHING
 from judging.models import ItemState, Job, RejudgingItem
 from judging.models import Submission as Sent
 from judging.models.counting import on_hold

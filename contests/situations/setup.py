@@ -6,7 +6,6 @@ from datetime import datetime
 from functools import cached_property
 from uuid import UUID
 
-from contests.access import clock_start
 from contests.models import Activity, Assignment, options_of
 from contests.models.problems import HiddenOutput, ReadSolution
 from contests.problems.model_solutions import is_due
@@ -18,6 +17,7 @@ from contests.scoreboard.stored import assignments_of, rules_of
 from contests.scoreboard.submissions import Reading
 from contests.standings.compute import Rules
 from contests.standings.timetable import Timetable
+from contests.visibility.access import clock_start
 from judging.models import ProblemVersion, present_versions
 
 

@@ -5,13 +5,13 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from contests.access import Role
 from contests.situations.elsewhere import Leak
 from contests.situations.scores import Score, score_of
 from contests.situations.secrets import TEAMS, Readable, Reader, readable_by
 from contests.situations.setup import Setup
 from contests.situations.terms import Deadline, UsedTries, terms_of
 from contests.standings.compute import EMPTY
+from contests.visibility.access import Role
 
 
 class Tries(NamedTuple):

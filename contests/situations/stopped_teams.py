@@ -11,12 +11,12 @@ from django.urls import reverse_lazy
 from config.shared.contests import contests
 from config.shared.prepared import prepared
 from contests.accounts.admission import ADMIT, waiting_in
-from contests.hidden_twins import ALLOW, SecretTwin, secret_twins, sharing_secrets
 from contests.matters import Trouble
 from contests.models import Activity, Admission, Assignment, JoinRequest, Participant, UnlistedTeam
 from contests.pools.expected import may_count_within
 from contests.problems.holds import RED_BEFORE
 from contests.problems.review import has_guessed_statement, without_statement
+from contests.visibility.hidden_twins import ALLOW, SecretTwin, secret_twins, sharing_secrets
 from judging.alerts import FixPage
 from judging.text import listed, many
 

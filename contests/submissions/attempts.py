@@ -10,7 +10,7 @@ from django.db.models import Exists, F, OuterRef, Subquery
 
 from contests.models import ContestSubmission
 from contests.problems.reported import Test, read_details
-from contests.secrecy import Secrecy, Sight
+from contests.visibility.secrecy import Secrecy, Sight
 from judging.errors import StorageUnavailable
 from judging.models import Attachment, Job, LeaseToken, RejudgingItem, Result, StoredFile
 from judging.models.counting import on_hold

@@ -3,17 +3,17 @@
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 
-from contests.access import Role
 from contests.models import ContestSubmission
 from contests.problems.hidden_output import hides_output
 from contests.problems.reported import Subtask, Test
-from contests.secrecy import Secrecy
 from contests.standings.points import ACCEPTED, Problem
 from contests.submissions.short_messages import shortened, without_sandbox_folder
 from contests.submissions.simplified import team_verdict
 from contests.submissions.subtask_points import in_points
 from contests.submissions.team_report import TeamReport, report_of
-from contests.visibility import shows_verdict
+from contests.visibility.access import Role
+from contests.visibility.lookups import shows_verdict
+from contests.visibility.secrecy import Secrecy
 from judging.models import ProblemVersion
 
 

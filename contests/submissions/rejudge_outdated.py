@@ -8,13 +8,13 @@ from django.db import connection
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
 from config.shared.database import Clock, database_now
-from contests.access import ended_now, is_over
 from contests.models import Assignment, ChangedLane
 from contests.problems import trials
 from contests.problems.basis import comparable_versions, with_same_files
 from contests.problems.earlier_code import unequal_code_warnings, what_changed
 from contests.problems.outdated import awaiting_rejudge, unanswered_of
 from contests.submissions.outdated_rejudgings import left_outdated_by
+from contests.visibility.access import ended_now, is_over
 from judging import rejudging
 from judging.capacity import declared_judges
 from judging.errors import StorageUnavailable

@@ -15,7 +15,6 @@ from django.db.models import IntegerField, OuterRef, QuerySet, Subquery
 
 from config.shared.database import ClockReading, database_now, read_clock
 from config.shared.prepared import Parameter, prepared
-from contests.access import Phase, Role, access_to, window_of
 from contests.accounts.admission import require_admitted
 from contests.errors import ActivityClosed, AwaitsAdmission, Disqualified, LanguageRefused, NotEnrolled, ProblemUnknown
 from contests.models import Activity, Assignment, Grain, Participant, disqualification_of, options_of
@@ -24,6 +23,7 @@ from contests.problems.languages import refused_language
 from contests.problems.offered import require_allowed
 from contests.situations.terms import Terms, most_submissions, terms_of
 from contests.submissions.locks import hold_place, with_contest
+from contests.visibility.access import Phase, Role, access_to, window_of
 from judging import queue
 from judging.alerts import forget_failures, noting_failure
 from judging.errors import KeyReused, NotFound, RateLimited, SubmissionLimit

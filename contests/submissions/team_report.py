@@ -7,14 +7,14 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from contests.access import FeedbackAccess, Role
 from contests.models import ContestSubmission
 from contests.problems.own_types import is_own_type
 from contests.problems.reported import Subtask, Test, details_of, failed_test_in, first_failed_in, first_failed_of, own_details
 from contests.problems.unit_tests import unit_tests_of
-from contests.secrecy import Secrecy, Sight
 from contests.submissions.evidence import end_of_printed
-from contests.visibility import attempts, counting_job
+from contests.visibility.access import FeedbackAccess, Role
+from contests.visibility.lookups import attempts, counting_job
+from contests.visibility.secrecy import Secrecy, Sight
 from judging.json_documents import read_object
 from judging.models import Job, Lane, Result
 from runners.agent.rules.named_tests import MEMBER

@@ -1,4 +1,4 @@
-"""The compilers that the site distributes to its runners. `contests/toolchains/` builds them."""
+"""The compilers that the site distributes to its runners. `contests/features/toolchains/` builds them."""
 
 import re
 import secrets

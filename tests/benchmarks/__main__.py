@@ -10,7 +10,7 @@ import psycopg
 from django.core.management import CommandError
 from django.db import DatabaseError, OperationalError
 
-from config import launch
+from config.launcher import launch
 
 
 def say(line):

@@ -13,7 +13,6 @@ from django.test import override_settings
 
 from config.shared.database import database_now
 from config.shared.prepared import prepared
-from contests.access import EVERYTHING, Role
 from contests.models import Participant
 from contests.scoreboard.board import board_of
 from contests.site import board_rows, cells, problem_set, viewer
@@ -21,6 +20,7 @@ from contests.site.live import rows
 from contests.site.live.memo import Memo
 from contests.site.live.subscription import PageKind, Reader, Subscription
 from contests.site.live.watch import ContestWatch
+from contests.visibility.access import EVERYTHING, Role
 from tests.benchmarks.large_contest import LargeContest, large_contest
 from tests.benchmarks.measure import Figure, in_turn, ratio
 from tests.benchmarks.scoreboard import milliseconds, solve

@@ -7,7 +7,7 @@ from uuid import UUID
 from django.db import connection
 
 from config.shared.database import database_now
-from contests.clarifications import questions as clarifications
+from contests.features.clarifications import questions as clarifications
 from contests.models import Activity, Participant, Round
 from contests.pools.routing import assign
 from judging import queue

@@ -21,10 +21,10 @@ from tests.benchmarks.measure import Figure, in_turn, ratio
 from tests.benchmarks.opening import stored_in
 from tests.benchmarks.server import serving
 from tests.benchmarks.size import SMALL, Size
-from tests.support.channel import stored
-from tests.support.images import SUM, image_problem
-from tests.support.judging import PLAIN, packed
-from tests.support.own_runner import OwnRunner, send
+from tests.support.jobs.channel import stored
+from tests.support.runner.images import SUM, image_problem
+from tests.support.runner.judging import PLAIN, packed
+from tests.support.runner.own_runner import OwnRunner, send
 
 TRIVIAL = "from runners.judge import Result\njudge = lambda job: Result('Accepted')\n"
 ONE_TEST = {"config.yml": PLAIN, "tests/1a.in": "1 2\n", "tests/1a.out": "3\n"}

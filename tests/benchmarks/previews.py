@@ -19,7 +19,7 @@ from judging.errors import StorageBusy
 from tests.benchmarks.large_contest import LargeContest, large_contest
 from tests.benchmarks.measure import Figure, Spread, in_turn, ratio
 from tests.benchmarks.size import SMALL, Size
-from tests.support.open_forms import OpenForm
+from tests.support.pages.open_forms import OpenForm
 
 SETTINGS = "/admin/contest/large/settings/"
 PUPILS, TRIES_OF_A_PUPIL = 300, 30

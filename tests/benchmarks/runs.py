@@ -16,11 +16,11 @@ import httpx
 from django.conf import settings
 from django.middleware.csrf import CSRF_SECRET_LENGTH
 
-from config.standalone.local_runner import runner_of
-from config.standalone.processes import Child
+from config.operations.standalone.local_runner import runner_of
+from config.operations.standalone.processes import Child
+from contests.features.runs.site.views import WAIT_SECONDS
 from contests.models import Activity, ContestOptions, Round
 from contests.pools.routing import assign
-from contests.runs.site.views import WAIT_SECONDS
 from judging import files, queue
 from judging.models import Problem, ProblemVersion
 from runners.agent.errors import Unavailable

@@ -13,8 +13,8 @@ from django.test import Client, RequestFactory, override_settings
 from django.urls import include, path, reverse
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING
 from contests.scoreboard.board import board_of
+from contests.visibility.access import EVERYTHING
 from judging import queue
 from tests.benchmarks.large_contest import LargeContest, large_contest
 from tests.benchmarks.measure import WARM, Figure, Spread, ratio

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from functools import lru_cache
 from typing import Any, NamedTuple, Self, cast
 
-from config.server.server_sent import GZIP_HEAD
+from config.operations.server.server_sent import GZIP_HEAD
 
 SOLVERS = re.compile(r'class="count"[^>]*>(\d+)<')
 

@@ -21,7 +21,7 @@ from tests.benchmarks.opening import stored_in, team_sessions
 from tests.benchmarks.runs import PROGRAMS, _class_with_a_problem, _has_sandbox, _runner, fresh_program
 from tests.benchmarks.server import serving
 from tests.benchmarks.size import SMALL, Size
-from tests.support.chromium import FLAGS
+from tests.support.pages.chromium import FLAGS
 
 WARM = 2
 """The first submissions make the runner fetch the package, and the server's threads load their code."""

@@ -13,8 +13,8 @@ from judging.transactions import joint_transaction
 from runners.models import Runner
 from tests.benchmarks.filler import fill
 from tests.benchmarks.load import FOREIGN, library, machines
-from tests.support.patience import until
-from tests.support.plans import READINGS, pages_read, truncate_tables
+from tests.support.harness.patience import until
+from tests.support.jobs.plans import READINGS, pages_read, truncate_tables
 
 LANES = 200
 MOST_BUFFERS = 250

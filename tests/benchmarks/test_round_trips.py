@@ -5,11 +5,11 @@ from django.db import connection
 from django.db.models.sql.compiler import SQLCompiler
 from django.test.utils import CaptureQueriesContext
 
-from contests.access import Role
+from contests.visibility.access import Role
 from judging import queue
 from judging.queue import Report
 from tests.factories import STANDARD_IO, box, claimed, submission, work
-from tests.support.plans import JIT_ABOVE_COST, estimated_cost
+from tests.support.jobs.plans import JIT_ABOVE_COST, estimated_cost
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.quick]
 

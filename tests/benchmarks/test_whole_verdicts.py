@@ -33,7 +33,8 @@ from tests import factories
 from tests.benchmarks import runs, whole_verdicts
 from tests.benchmarks.opening import stored_in, team_sessions
 from tests.benchmarks.wire import Answer
-from tests.support import needs, protocol
+from tests.support.harness import needs
+from tests.support.jobs import protocol
 
 AN_ID = re.compile(r"[0-9a-f-]{36}")
 

@@ -16,8 +16,8 @@ from urllib.parse import urlencode
 from django.conf import settings
 
 from config.shared.database import database_now
+from contests.features.runs.site.views import WAIT_SECONDS
 from contests.models import Activity, Assignment, Computer, ContestOptions, Participant, ProgramDraft
-from contests.runs.site.views import WAIT_SECONDS
 from contests.site.confinement import COOKIE, computer_at
 from tests.benchmarks import runs
 from tests.benchmarks.idle_sites import seconds_of_tree

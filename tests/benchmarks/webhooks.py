@@ -15,8 +15,8 @@ from uuid import UUID
 from django.conf import settings
 from django.db import connections
 
-from contests.webhooks import managing
-from contests.webhooks.sender import SEARCH_SECONDS
+from contests.features.webhooks import managing
+from contests.features.webhooks.sender import SEARCH_SECONDS
 from tests.benchmarks.large_contest import LargeContest, large_contest
 from tests.benchmarks.last_hour import Crowd, Judged, judge_all, unsolved
 from tests.benchmarks.measure import Figure, Spread, ratio

@@ -20,10 +20,10 @@ import pytest
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from django.core.management import call_command
 
-from config.launch import PROJECT
-from config.server.long_poll import shortened
+from config.launcher.launch import PROJECT
+from config.operations.server.long_poll import shortened
+from contests.features.runs import limits as run_limits
 from contests.models import Activity
-from contests.runs import limits as run_limits
 from judging import queue
 from judging.capacity.fleets import loads, time_starts
 from judging.errors import PayloadTooLarge
@@ -37,11 +37,11 @@ from runners import channel_keys
 from runners.models import Runner
 from runners.silence import is_silent
 from tests import factories
-from tests.support.contests import program, send
-from tests.support.fleets import Fleet, register
-from tests.support.protocol import Api
-from tests.support.queue import claimed, release, report, stored, token_of
-from tests.support.runs import ADD
+from tests.support.jobs.fleets import Fleet, register
+from tests.support.jobs.protocol import Api
+from tests.support.jobs.queue import claimed, release, report, stored, token_of
+from tests.support.scenes.contests import program, send
+from tests.support.scenes.runs import ADD
 
 
 @dataclass
@@ -312,7 +312,7 @@ def prefix_of_a_working_key(scene: Scene) -> str:
 
 def longest_message_of_a_server(_: Scene) -> int:
     """Return the size at which uvicorn ends a connection. The channel's own tests send such a message."""
-    return read_anew("config/server/worker.py")["Worker"].CONFIG_KWARGS["ws_max_size"]
+    return read_anew("config/operations/server/worker.py")["Worker"].CONFIG_KWARGS["ws_max_size"]
 
 
 class Case(NamedTuple):
@@ -361,13 +361,15 @@ CASES = {
     "ASSIZE_CHANNEL_MAX_BYTES": Case(500, longest_message_of_a_server, 64 * 1024 * 1024, 500),
 }
 
-_RUN_RATES = "tests/contests/runs/test_running.py::test_limits_of_size_and_rate_are_named"
+_RUN_RATES = "tests/contests/features/runs/test_running.py::test_limits_of_size_and_rate_are_named"
 _PACKAGE_SIZES = "tests/contests/importing/test_dropping.py::test_sizes_are_bounded_by_the_limits_for_packages_in_megabytes"
 CHANGED_ELSEWHERE = {
     "ASSIZE_SILENT_AFTER_SECONDS": "tests/judging/queue/test_fallback.py::test_the_setting_says_when_a_spare_is_too_silent_to_wait_for",
     "ASSIZE_RUNS_PER_MINUTE": _RUN_RATES,
     "ASSIZE_RUNS_PER_DAY": _RUN_RATES,
-    "ASSIZE_RUN_WAIT_SECONDS": "tests/contests/runs/test_running.py::test_a_run_that_waits_too_long_or_in_a_paused_queue_is_cancelled",
+    "ASSIZE_RUN_WAIT_SECONDS": (
+        "tests/contests/features/runs/test_running.py::test_a_run_that_waits_too_long_or_in_a_paused_queue_is_cancelled"
+    ),
     "ASSIZE_MAX_TEST_MB": _PACKAGE_SIZES,
     "ASSIZE_MAX_PACKAGE_MB": _PACKAGE_SIZES,
     "ASSIZE_HANDSHAKES_A_MINUTE": "tests/contests/accounts/test_guessing.py::test_an_address_has_its_share_of_passwords_to_look_at",
@@ -389,7 +391,7 @@ def set_variable(settings, monkeypatch):
         read = read_anew("config/settings.py")
         for name in ("LIMITS", "JSON_BODY_BYTES", "CHANNEL_KEY_PREFIX"):
             setattr(settings, name, read[name])
-        of_runs = read_anew("contests/runs/limits.py")["LIMITS"]
+        of_runs = read_anew("contests/features/runs/limits.py")["LIMITS"]
         for field in fields(of_runs):
             monkeypatch.setattr(run_limits.LIMITS, field.name, getattr(of_runs, field.name))
 

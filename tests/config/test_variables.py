@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 
 pytestmark = pytest.mark.quick
 

@@ -25,7 +25,7 @@ from runners import keys
 from runners.authentication import Bearer, seen
 from runners.models import Runner
 from tests.factories import LaneFactory, ProblemFactory, ProblemVersionFactory, RunnerFactory, stored_file
-from tests.support.locks import until_waiting
+from tests.support.jobs.locks import until_waiting
 
 OPERATOR = "user:1"
 WHY = "the contract"

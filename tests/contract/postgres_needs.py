@@ -6,11 +6,11 @@ import json
 from functools import cached_property
 from uuid import UUID
 
+from contests.features.runs.runnable import Runnable
+from contests.features.runs.start import start_run
 from contests.importing.generating import building, jobs
 from contests.models import Assignment, Participant, Round
 from contests.models.problems import GeneratorRun, GeneratorState
-from contests.runs.runnable import Runnable
-from contests.runs.start import start_run
 from judging import queue
 from judging.capacity import waits
 from judging.capacity.place_in_queue import waiting

@@ -5,7 +5,7 @@ import pytest
 from judging import queue
 from runners.models import Runner
 from tests import factories
-from tests.support.reading import words
+from tests.support.pages.reading import words
 
 
 @pytest.mark.django_db(transaction=True)

@@ -7,7 +7,7 @@ from typing import Any
 from django.core.management.base import BaseCommand, CommandError
 from django.db.models import Q
 
-from config.backup.stored import give_to_site
+from config.operations.backup.stored import give_to_site
 from judging.files.blobs import blob_name, has_content, local_path
 from judging.files.presence import FOREIGN, adopt_storage, why_away
 from judging.models import Job, StoredFile

@@ -9,11 +9,11 @@ from django.core.management.base import BaseCommand, CommandError
 from django.template.defaultfilters import filesizeformat
 from django.utils import timezone
 
-from config.backup import daily, leftovers
-from config.backup.failures import explained, lost_files
-from config.backup.stored import note_backup, note_failure
-from config.backup.write import write_backup
-from config.launch import add_data_option
+from config.launcher.launch import add_data_option
+from config.operations.backup import daily, leftovers
+from config.operations.backup.failures import explained, lost_files
+from config.operations.backup.stored import note_backup, note_failure
+from config.operations.backup.write import write_backup
 from judging.management.output_file import output_file
 from judging.text import many
 

@@ -6,8 +6,8 @@ from typing import Any
 from django.core import checks
 from django.core.management.base import BaseCommand, CommandError
 
-from config.doctor.registry import CHECKS, REQUIRES, registry
-from config.launch import add_data_option
+from config.launcher.launch import add_data_option
+from config.operations.doctor.registry import CHECKS, REQUIRES, registry
 
 
 class Command(BaseCommand):

@@ -8,11 +8,11 @@ from typing import Any
 from django.core.management import call_command
 from django.core.management.base import BaseCommand, CommandError
 
-from config.backup.archive import verified
-from config.backup.failures import explained, lost_files
-from config.backup.restore import restore_backup, storage_id
-from config.backup.stored import note_backup
-from config.launch import add_data_option
+from config.launcher.launch import add_data_option
+from config.operations.backup.archive import verified
+from config.operations.backup.failures import explained, lost_files
+from config.operations.backup.restore import restore_backup, storage_id
+from config.operations.backup.stored import note_backup
 from config.shared.registry import AFTER_RESTORE
 from judging.files.presence import REMEDY, mark_restored, why_away
 from judging.text import many

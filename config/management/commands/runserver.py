@@ -5,10 +5,10 @@ from typing import Any
 from django.conf import settings
 from django.contrib.staticfiles.management.commands import runserver
 
-from config import production
+from config.settings_parts import production
 
 # It imports the models, and the reloader must outlive a mistake in them.
-lazy from config.server.development import DevelopmentServer
+lazy from config.operations.server.development import DevelopmentServer
 
 
 class Command(runserver.Command):

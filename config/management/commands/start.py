@@ -9,10 +9,10 @@ from typing import Any
 from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 
-from config.standalone.network import EVERYWHERE, LOOPBACK, Listener
-from config.standalone.processes import Died
-from config.standalone.sizing import Sizing
-from config.standalone.supervisor import Supervisor
+from config.operations.standalone.network import EVERYWHERE, LOOPBACK, Listener
+from config.operations.standalone.processes import Died
+from config.operations.standalone.sizing import Sizing
+from config.operations.standalone.supervisor import Supervisor
 from runners.agent.errors import Unavailable
 from runners.agent.machine_size import require_cores, usable_cores, usable_memory
 
@@ -35,7 +35,7 @@ class Command(BaseCommand):
     requires_system_checks = ()
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """`--data` is handled before Django starts (config/launch.py)."""
+        """`--data` is handled before Django starts (config/launcher/launch.py)."""
         parser.add_argument(
             "--lan",
             nargs="?",

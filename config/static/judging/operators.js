@@ -53,7 +53,7 @@
   });
   // A login in another tab gives the browser a new token.
   document.addEventListener("htmx:config:request", ({ detail: { ctx } }) => {
-    // The site's own HTTPS has a cookie of another name: config/server/https_cookies.py.
+    // The site's own HTTPS has a cookie of another name: config/operations/server/https_cookies.py.
     const ofHttps = location.protocol === "https:" && document.cookie.match(/(?:^|; )__Secure-csrftoken=(\w+)/);
     const token = ofHttps || document.cookie.match(/(?:^|; )csrftoken=(\w+)/);
     if (token && ctx.request.body.has("csrfmiddlewaretoken")) ctx.request.body.set("csrfmiddlewaretoken", token[1]);

@@ -1,5 +1,5 @@
 "use strict";
-// Requests that a page makes by itself. A busy server refuses them first (config/server/admission.py), and they must then come less often.
+// Requests that a page makes by itself. A busy server refuses them first (config/operations/server/admission.py), and they must then come less often.
 const polls = (() => {
   const HEADERS = { "X-Requested-With": "poll" };
   const LONGEST_PAUSE_MS = 60000;

@@ -21,7 +21,6 @@ from config.shared.admin.forms import NoteForm
 from config.shared.admin.options import BaseAdmin
 from config.shared.database import Clock, database_now
 from config.shared.signing import actor
-from contests.access import clock_start, has_ended, has_started, is_frozen
 from contests.accounts.admission import ADMIT
 from contests.admin.contest.interruptions import AddInterruptionForm, EndInterruptionForm, RemoveInterruptionForm
 from contests.admin.contest.language_versions import VersionsForm
@@ -39,7 +38,6 @@ from contests.admin.teams.admitting import AdmitForm
 from contests.admin.teams.computers import MOVE
 from contests.admin.teams.erasing import DeleteContestForm, EraseForm, warning_of_locked_files
 from contests.admin.teams.team_sheet import NewPasswordsForm, renew_all
-from contests.hidden_twins import ALLOW
 from contests.models import Activity
 from contests.models.contest_api import postponed
 from contests.models.options import is_class
@@ -49,6 +47,8 @@ from contests.schedule import prepare, store
 from contests.site import confinement
 from contests.standings.compute import MINUTE
 from contests.submissions.erase import reset_rehearsal
+from contests.visibility.access import clock_start, has_ended, has_started, is_frozen
+from contests.visibility.hidden_twins import ALLOW
 from judging.admin.priorities import ContestPriorityForm
 from judging.models import Lane
 from judging.text import many

@@ -12,13 +12,13 @@ from config.shared.admin import html
 from config.shared.admin.forms import ReasonForm
 from config.shared.admin.time_fields import MomentField
 from config.shared.database import database_now
-from contests.access import has_ended
 from contests.admin.shared.time_change import SavedChange, TimeChangeForm, switch
 from contests.models import Interruption
 from contests.schedule.clock_changes import GoOn, Interrupt, TakeBack
 from contests.schedule.plan import Consent, Plan
 from contests.schedule.values import Change
 from contests.site.wording import worded
+from contests.visibility.access import has_ended
 from judging.errors import Refusal
 
 USUAL_STOP = timedelta(minutes=15)

@@ -8,7 +8,6 @@ from django.http import HttpRequest
 from config.shared.admin.confirmation import agrees_to_all
 from config.shared.admin.merging import refusal_of
 from config.shared.pages.not_done import note_question
-from contests.access import Window
 from contests.admin.runners.pool_fields import PoolsModelForm
 from contests.admin.shared.consequences import consequences_of, topics_of
 from contests.admin.shared.time_change import NO_PLAN, refusal_text
@@ -19,6 +18,7 @@ from contests.schedule.contest_changes import SetTimes
 from contests.schedule.part_changes import SavePart
 from contests.schedule.plan import Consent, Plan
 from contests.schedule.values import Change
+from contests.visibility.access import Window
 from judging.errors import Refusal
 
 TIMES = ("opens_at", "closes_at")

@@ -16,7 +16,6 @@ from config.shared.admin.forms import NoteForm
 from config.shared.admin.merging import InlineForm
 from config.shared.admin.options import BaseAdmin
 from config.shared.admin.time_fields import LengthField, MomentField
-from contests.access import Window
 from contests.admin.contest.plain_forms import RoundForm
 from contests.admin.runners.pool_fields import PoolFieldsMixin, RetagContestForm, ability
 from contests.admin.shared.time_change import TimeChangeForm, switch
@@ -29,6 +28,7 @@ from contests.schedule.values import KEEP, Change, Keep
 from contests.site.wording import worded
 from contests.standings.compute import MINUTE, Scoring
 from contests.standings.late import ALL, MOST_DAYS, LatePenalty
+from contests.visibility.access import Window
 from judging.models import Lane
 from judging.transactions import remove_unused
 from runners.registration import note_pools

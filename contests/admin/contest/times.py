@@ -15,7 +15,6 @@ from config.shared.admin import html
 from config.shared.admin.forms import ActionForm, ReasonForm
 from config.shared.admin.time_fields import LengthField, MomentField
 from config.shared.database import database_now
-from contests.access import clock_start, has_ended, has_started, is_frozen, is_revealed_early, who_sees_the_scoreboard
 from contests.admin.problems.rows import rows_of
 from contests.admin.shared.time_change import TimeChangeForm, switch
 from contests.models import Activity, WindowLength, countdown_pause_of
@@ -27,6 +26,7 @@ from contests.schedule.values import KEEP, Change, Keep
 from contests.scoreboard.board import assignments_of
 from contests.site.wording import worded
 from contests.standings.compute import MINUTE
+from contests.visibility.access import clock_start, has_ended, has_started, is_frozen, is_revealed_early, who_sees_the_scoreboard
 from judging.errors import StorageUnavailable
 from judging.text import many
 

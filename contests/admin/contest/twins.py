@@ -12,11 +12,11 @@ from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget
 from config.shared.admin.forms import ActionForm
 from config.shared.database import database_now
 from config.shared.limit import Limit, reaches
-from contests.hidden_twins import SecretTwin, secret_twins
 from contests.models import Activity, AllowedTwin
 from contests.problems.twins import read_twins
 from contests.situations import missed
-from contests.visibility import limit_of
+from contests.visibility.hidden_twins import SecretTwin, secret_twins
+from contests.visibility.lookups import limit_of
 
 
 def secrets_elsewhere(contest: Activity, now: datetime) -> dict[Activity, list[SecretTwin]]:

@@ -10,11 +10,11 @@ from django.db.models import Count, F, Max, Min, Q
 from django.http import HttpRequest
 from django.urls import reverse
 
-from contests.access import clock_start
 from contests.admin.shared.page import limit_in, may_open
 from contests.admin.shared.senders import ACTIVITY
 from contests.models import Activity
 from contests.pools.history import PoolHistory
+from contests.visibility.access import clock_start
 from judging.admin.charts import SECONDS, chart
 from judging.admin.pool_timeline import Event, folded, operators_events, period_event, periods_of
 from judging.alerts import FixPage, kind_named

@@ -9,7 +9,6 @@ from uuid import UUID
 from django.db.models import Q
 from django.urls import reverse
 
-from contests.access import has_ended
 from contests.admin.overview.doubted_tests import LEAST_PROGRAMS, doubt_about
 from contests.admin.overview.faults import fault_matters
 from contests.admin.overview.timetable import timetable_matters
@@ -30,6 +29,7 @@ from contests.registry import MATTERS
 from contests.scoreboard.board import Balloon, Board, assignments_of
 from contests.site.wording import worded
 from contests.submissions.rejudgings import held_rejudgings
+from contests.visibility.access import has_ended
 from judging.alerts import RECENT_ALERTS, Alert
 from judging.errors import StorageUnavailable
 from judging.files.blobs import storage

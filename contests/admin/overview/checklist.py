@@ -10,7 +10,6 @@ from django.urls import reverse
 from django.utils.html import format_html
 
 from config.shared.admin import html
-from contests.access import is_frozen, who_sees_the_scoreboard, window_of
 from contests.admin.overview.attention import serves
 from contests.admin.problems.doubts import doubt_check
 from contests.admin.problems.rows import DOUBTFUL, Row, tried, unused_points
@@ -27,6 +26,7 @@ from contests.site.languages import missing
 from contests.site.viewer import Viewer
 from contests.site.wording import worded
 from contests.submissions.rejudgings import held_rejudgings
+from contests.visibility.access import is_frozen, who_sees_the_scoreboard, window_of
 from judging.capacity import readiness_of, squads
 from judging.text import many
 from runners.models import IS_FLEET, Runner, RunnerState, pools_of

@@ -8,12 +8,10 @@ from datetime import datetime
 from django.urls import reverse
 
 from config.shared.limit import Limit, reaches
-from contests.access import has_ended, is_exam
 from contests.admin.contest.twins import name_for, secrets_elsewhere
 from contests.admin.shared.consequences import MOST_NAMED
 from contests.changes.effects import Effect, Effects, sentences_of
 from contests.changes.sentences import leaks_in_words, names_of
-from contests.hidden_twins import ALLOW, SecretTwin, secret_twins
 from contests.matters import Matter
 from contests.models import Activity, AllowedTwin, Assignment
 from contests.problems.hidden_output import unguarded_files
@@ -24,6 +22,8 @@ from contests.situations.elsewhere import leaks_of, read_neighbours
 from contests.situations.secrets import Secret
 from contests.situations.setup import read_setup
 from contests.situations.stopped_teams import allowing_address, is_soon
+from contests.visibility.access import has_ended, is_exam
+from contests.visibility.hidden_twins import ALLOW, SecretTwin, secret_twins
 from judging.errors import StorageUnavailable
 from judging.files.blobs import storage
 from judging.text import listed, many

@@ -7,7 +7,6 @@ from itertools import product
 from django.db.models import Max, Min, Subquery
 from django.urls import reverse
 
-from contests.access import has_ended
 from contests.admin.shared.consequences import late_but_in_time
 from contests.admin.shared.time_change import COUNT_PERMISSION
 from contests.matters import Matter
@@ -16,6 +15,7 @@ from contests.schedule import store
 from contests.schedule.consequences import could_count
 from contests.schedule.plan import parts_outside
 from contests.schedule.values import PartTimes, Schedule
+from contests.visibility.access import has_ended
 from judging.models import LedgerRecord
 from judging.text import many
 

@@ -10,7 +10,6 @@ from django.db.models import F, Prefetch, Q
 from django.http import HttpRequest, HttpResponse
 
 from config.shared.admin import html
-from contests.access import EVERYTHING, is_frozen
 from contests.admin.overview.account import account_panel
 from contests.admin.overview.attention import LATELY, lines, of_features, serves
 from contests.admin.overview.checklist import after_end, allowed, before_start
@@ -36,7 +35,8 @@ from contests.site.parts import PartState, PartView
 from contests.site.timeline import timeline_of
 from contests.site.viewer import Viewer
 from contests.standings.timetable import Timetable
-from contests.visibility import submissions_in
+from contests.visibility.access import EVERYTHING, is_frozen
+from contests.visibility.lookups import submissions_in
 from judging.alerts import RECENT_ALERTS, Alert, Kinds
 from judging.capacity import Survey, has_gone, state_of, with_contact
 from judging.models import Job

@@ -15,7 +15,6 @@ from unfold.widgets import (
 
 from config.shared.admin.forms import ActionForm, ReasonForm
 from config.shared.database import database_now
-from contests.access import has_started
 from contests.admin.problems.rows import rows_of
 from contests.models import HEX, Assignment, Round
 from contests.models.options import has_balloons
@@ -29,6 +28,7 @@ from contests.scoreboard.facts import version_points
 from contests.scoreboard.worth import problems_of
 from contests.standings.points import format_points
 from contests.standings.without_facts import ProblemWithoutFacts
+from contests.visibility.access import has_started
 from judging.models import ProblemVersion, present_version
 from runners.agent.rules.harmless_settings import MAX_SECONDS
 

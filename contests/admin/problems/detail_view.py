@@ -6,7 +6,6 @@ from uuid import UUID
 
 from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 
-from contests.access import EVERYTHING
 from contests.admin.problems import rows as problems
 from contests.admin.runners.pool_fields import ability
 from contests.admin.shared.page import contest_page, shown, sight_of
@@ -19,7 +18,8 @@ from contests.problems.reported import failed_test_in
 from contests.scoreboard.board import board_of
 from contests.site.viewer import Viewer
 from contests.submissions.evidence import names_of_tests
-from contests.visibility import submissions_in
+from contests.visibility.access import EVERYTHING
+from contests.visibility.lookups import submissions_in
 from judging.files.file_responses import saved
 from judging.json_documents import read_object
 from judging.markup.json_preview import document

@@ -13,12 +13,12 @@ from config.shared.admin.forms import NoteForm
 from config.shared.confirmation import digest_of
 from config.shared.database import database_now
 from contests.changes.sentences import names_of
-from contests.hidden_twins import secret_twins
 from contests.matters import Matter
 from contests.models import Activity, Assignment
 from contests.problems.hold_alerts import PERMISSION
 from contests.site.wording import worded
 from contests.situations.missed import let_points_stand, missed_cells
+from contests.visibility.hidden_twins import secret_twins
 from judging.text import listed, many
 
 LET_STAND = "Let the points stand"

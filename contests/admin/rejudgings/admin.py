@@ -22,10 +22,10 @@ from config.shared.limit import Limit
 from config.shared.signing import actor
 from contests.admin.rejudgings import views
 from contests.admin.shared.with_jury_page import JuryPageMixin
-from contests.operator_sight import rejudgings_within
 from contests.submissions.outdated_rejudgings import warning_of
 from contests.submissions.rejudging_effects import changed_scores
 from contests.submissions.rejudgings import discard
+from contests.visibility.operator_sight import rejudgings_within
 from judging import rejudging
 from judging.markup.pieces import verdict_name
 from judging.models import Rejudging, RejudgingState

@@ -20,7 +20,6 @@ from config.shared.admin.forms import NO_REASON, ReasonForm
 from config.shared.admin.receipts import note_saved
 from config.shared.pages.not_done import FormResponse
 from config.shared.signing import actor
-from contests.access import EVERYTHING
 from contests.admin.shared.page import contest_page, shown, sight_of
 from contests.admin.submissions.list_view import filters, narrowed
 from contests.admin.submissions.rejudge_dialogs import organization_for, rejudging_warnings
@@ -34,6 +33,7 @@ from contests.site.viewer import Viewer
 from contests.standings.compute import Row, Scoring, Standings
 from contests.submissions.outdated_rejudgings import count_outdated
 from contests.submissions.rejudging_effects import Attempts, attempts_around, changed_cells, counts_already, rankings_around
+from contests.visibility.access import EVERYTHING
 from judging import rejudging
 from judging.admin.actors import actors
 from judging.capacity import obstacles_of_rejudging

@@ -8,7 +8,6 @@ from django.core.exceptions import PermissionDenied
 from django.http import HttpRequest
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING, Role
 from contests.admin.results.tables import results_csv
 from contests.admin.shared.csv_table import csv_table
 from contests.admin.shared.page import Answer, contest_page
@@ -23,7 +22,8 @@ from contests.registry import EXPORTED
 from contests.scoreboard.board import Board, board_of
 from contests.site.viewer import Viewer
 from contests.standings.compute import MINUTE
-from contests.visibility import submissions_in
+from contests.visibility.access import EVERYTHING, Role
+from contests.visibility.lookups import submissions_in
 from judging.capacity import VerdictTimes
 from judging.files import open_file
 from judging.models import Lane

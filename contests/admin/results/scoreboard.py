@@ -4,7 +4,6 @@ from collections.abc import Iterable
 
 from django.http import HttpRequest, HttpResponse
 
-from contests.access import EVERYTHING, Role, access_to
 from contests.admin.problems.fitting import unfitting_matters
 from contests.admin.shared.export_notes import unsettled_notes
 from contests.admin.shared.page import contest_page, shown
@@ -15,6 +14,7 @@ from contests.site.cells import jury_rows
 from contests.site.scoreboard import confirmed, is_provisional
 from contests.site.viewer import Viewer
 from contests.situations.settled import settlement_of
+from contests.visibility.access import EVERYTHING, Role, access_to
 from judging.models import Submission
 
 

@@ -7,7 +7,6 @@ from uuid import UUID
 from django.utils.html import format_html, format_html_join
 
 from config.shared.admin import html
-from contests.access import clock_start, has_ended, has_started, who_sees_the_scoreboard
 from contests.admin.shared.late_work import effects_on_results, terms_of_late_work
 from contests.admin.shared.reopening import reopening_in_words
 from contests.changes.effects import Topic
@@ -20,6 +19,7 @@ from contests.schedule.values import PartTimes, Schedule
 from contests.site.wording import worded
 from contests.standings.compute import MINUTE
 from contests.standings.timetable import Phase
+from contests.visibility.access import clock_start, has_ended, has_started, who_sees_the_scoreboard
 from judging.text import many
 
 MOST_NAMED = 5

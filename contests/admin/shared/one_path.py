@@ -17,7 +17,7 @@ from contests.changes.effects import Effects, mark_of, secrets_in, sentences_of
 from contests.changes.hiding import allowing, may_allow
 from contests.changes.path import EffectsUnconfirmed, make_change
 from contests.models import Activity
-from contests.visibility import limit_of
+from contests.visibility.lookups import limit_of
 from judging.errors import Refusal
 
 EFFECTS_SEEN = "effects_seen"

@@ -15,11 +15,11 @@ from config.shared.admin.receipts import after_saving
 from config.shared.database import database_now
 from config.shared.limit import Limit
 from config.shared.signing import actor, signed
-from contests.access import EVERYTHING, Role
 from contests.models import Activity
-from contests.operator_sight import OperatorSight
 from contests.registry import CONTEST_MENU
 from contests.site.viewer import Viewer
+from contests.visibility.access import EVERYTHING, Role
+from contests.visibility.operator_sight import OperatorSight
 
 LAST = "contest"
 """In the session: the contest that this person opened last, which the side bar shows on other pages."""

@@ -7,7 +7,6 @@ from datetime import datetime
 from django.utils.html import format_html
 
 from config.shared.admin import html
-from contests.access import is_open_for_practice
 from contests.changes.disclosures import disclosures
 from contests.changes.effects import Effect, Effects, sentences_of
 from contests.changes.sentences import DISCLOSED
@@ -18,6 +17,7 @@ from contests.situations.secrets import NOTHING, PUBLIC, TEAMS, readable_by
 from contests.situations.setup import read_setup
 from contests.situations.situation import Difference
 from contests.standings.compute import MINUTE
+from contests.visibility.access import is_open_for_practice
 from judging.text import many
 
 

@@ -21,7 +21,6 @@ from config.shared.admin.receipts import note_saved
 from config.shared.admin.search import SearchByIdMixin
 from config.shared.confirmation import digest_of
 from config.shared.signing import actor
-from contests.access import clock_start
 from contests.admin.shared.senders import ACTIVITY, in_contest, sender
 from contests.admin.shared.with_jury_page import JuryPageMixin
 from contests.admin.submissions import detail_view
@@ -34,6 +33,7 @@ from contests.models import ContestSubmission, manual_verdict_of
 from contests.scoreboard.board import rules_of
 from contests.scoreboard.outside_time import outside_time
 from contests.submissions import rulings
+from contests.visibility.access import clock_start
 from judging import queue, rejudging
 from judging.admin.filters import JudgedBy
 from judging.errors import Refusal

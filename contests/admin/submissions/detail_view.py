@@ -13,7 +13,6 @@ from django.http import Http404, HttpRequest, HttpResponse
 
 from config.shared.admin.html import page_of, spoken
 from config.shared.database import database_now
-from contests.access import EVERYTHING
 from contests.admin.shared.page import contest_page, shown, sight_of
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.admin.submissions.list_view import NUMBER, filters, narrowed
@@ -25,7 +24,6 @@ from contests.admin.submissions.verdicts import Shown, judged_state_of, points_o
 from contests.admin.submissions.waiting import Why, history, why
 from contests.lines import Place, notes_on
 from contests.models import ContestSubmission, ManualGrade, SubmissionKind
-from contests.operator_sight import OperatorSight
 from contests.problems.basis import with_same_files
 from contests.problems.reported import Subtask, Test, own_details, tests_of
 from contests.problems.statements import statement_of
@@ -39,7 +37,9 @@ from contests.standings.compute import FREE, POINTS, Scoring
 from contests.standings.points import ACCEPTED, Problem, format_points
 from contests.submissions.evidence import FailedTest, as_unit_test, failed_tests
 from contests.submissions.subtask_points import in_points
-from contests.visibility import counting_job, one_of, submissions_in
+from contests.visibility.access import EVERYTHING
+from contests.visibility.lookups import counting_job, one_of, submissions_in
+from contests.visibility.operator_sight import OperatorSight
 from judging.admin.actors import actors
 from judging.files.file_responses import saved_text
 from judging.json_documents import read_object

@@ -8,7 +8,6 @@ from django.db.models import Q
 from django.http import HttpRequest, HttpResponse
 
 from config.shared.pages.not_done import with_form_status
-from contests.access import EVERYTHING
 from contests.accounts.logins import Namesakes
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.more_filters import NAMES, MoreFilters
@@ -21,7 +20,8 @@ from contests.scoreboard.board import board_of
 from contests.site.submissions import VERDICTS
 from contests.site.viewer import Viewer
 from contests.standings.points import ACCEPTED
-from contests.visibility import PAGE, page_before, submissions_in
+from contests.visibility.access import EVERYTHING
+from contests.visibility.lookups import PAGE, page_before, submissions_in
 from judging.models import Lane
 from judging.rules.states import OPEN, JobState
 

@@ -12,7 +12,6 @@ from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget
 from config.shared.admin import html
 from config.shared.admin.forms import ReasonForm
 from config.shared.database import database_now
-from contests.access import EVERYTHING
 from contests.admin.submissions.shown_maximum import FIELD, NUMBER, OUT_OF, keep_maximum, out_of
 from contests.models import ContestSubmission
 from contests.registry import GRADEBOOK
@@ -22,6 +21,7 @@ from contests.scoreboard.submissions import points_of, reported_for
 from contests.site.submissions import VERDICTS
 from contests.standings.compute import FREE, Scoring
 from contests.standings.points import ACCEPTED, PASS_FAIL, format_points
+from contests.visibility.access import EVERYTHING
 from judging.models import Result, Submission
 from runners.agent.rules.verdicts import SKIPPED
 

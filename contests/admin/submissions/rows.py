@@ -16,7 +16,7 @@ from contests.site.languages import name_of
 from contests.standings.compute import Submission as Sent
 from contests.standings.late import Lateness
 from contests.submissions.evidence import names_of_tests
-from contests.visibility import counting_result
+from contests.visibility.lookups import counting_result
 from judging.json_documents import read_object
 from judging.models import Lane
 from runners.agent.rules.pythons import CPYTHON, PYPY, is_from_cpython

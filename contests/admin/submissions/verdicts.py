@@ -10,7 +10,7 @@ from contests.models import ContestSubmission, SubmissionKind
 from contests.problems.reported import failed_test_in
 from contests.standings.compute import FREE
 from contests.standings.points import ACCEPTED, Judged, Problem, format_points
-from contests.visibility import counting_job, counting_result
+from contests.visibility.lookups import counting_job, counting_result
 from judging.json_documents import read_object
 from judging.markup.pieces import VERDICT_NAMES
 from judging.models import Job, Result

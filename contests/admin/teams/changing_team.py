@@ -7,11 +7,11 @@ from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldAdminTextInputWi
 
 from config.shared.admin.forms import ReasonForm
 from config.shared.database import database_now
-from contests.access import has_started
 from contests.models import Participant
 from contests.models.options import is_class
 from contests.models.teams import SCHOOL_FIELDS
 from contests.scoreboard.board import POINTS
+from contests.visibility.access import has_started
 from judging.text import has_control_character
 
 MOST_MINUTES = 10_000

@@ -4,7 +4,6 @@ from uuid import UUID
 
 from django.http import Http404, HttpRequest, HttpResponse
 
-from contests.access import EVERYTHING
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.rows import rows_of
 from contests.admin.teams.progress import progress_rows
@@ -14,7 +13,8 @@ from contests.scoreboard.board import board_of
 from contests.site.cells import jury_rows
 from contests.site.parts import part_view
 from contests.site.viewer import Viewer
-from contests.visibility import submissions_in
+from contests.visibility.access import EVERYTHING
+from contests.visibility.lookups import submissions_in
 
 MOST_SENT = 200
 

@@ -5,13 +5,13 @@ from typing import Any
 from django.db.models import Prefetch, prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
 
-from contests.access import has_ended
 from contests.accounts import joining
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.teams.team_sheet import teams_of
 from contests.models import PersonalTime, options_of
 from contests.site.viewer import Viewer
 from contests.site.wording import worded
+from contests.visibility.access import has_ended
 
 
 @contest_page("contests.view_participant")

@@ -13,7 +13,6 @@ from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING
 from contests.admin.problems.fitting import unfitting_matters
 from contests.admin.shared.export_notes import limited_cells, unsettled_notes
 from contests.admin.shared.page import contest_page, shown
@@ -36,6 +35,7 @@ from contests.standings.compute import EMPTY, Cell, Scoring
 from contests.standings.late import Lateness
 from contests.standings.points import ACCEPTED, format_points
 from contests.submissions.evidence import names_of_tests
+from contests.visibility.access import EVERYTHING
 from judging.json_documents import read_object
 from judging.models import Lane, ProblemVersion, Result, present_versions
 

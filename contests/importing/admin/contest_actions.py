@@ -10,7 +10,6 @@ from config.shared.admin.decorators import dialog_action
 from config.shared.admin.extensions import AdminExtension, register_extension
 from config.shared.atomic import after_commit
 from config.shared.database import database_now
-from contests.access import has_started
 from contests.importing import contest_copy, copying, import_contest, participant_import
 from contests.importing.admin.contest_package import ImportPackageForm
 from contests.importing.admin.copy_dialog import CopyContestForm
@@ -21,6 +20,7 @@ from contests.importing.drops import contest_reading
 from contests.models import Activity
 from contests.models.teams import CodeState
 from contests.site.wording import worded
+from contests.visibility.access import has_started
 from judging.text import many
 from judging.transactions import slow_transaction
 

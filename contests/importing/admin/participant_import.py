@@ -15,7 +15,6 @@ from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminSelectWidget, 
 from config.shared.admin.action_views import ActionResult
 from config.shared.admin.forms import ReasonForm
 from config.shared.database import database_now
-from contests.access import has_started
 from contests.admin.shared.page import limit_in
 from contests.admin.teams.team_sheet import listed_logins, sheet, teams_of
 from contests.errors import PackageRefused
@@ -29,6 +28,7 @@ from contests.importing.teams.table import Row, Table, parse
 from contests.models import Activity, Participant
 from contests.models.options import is_class
 from contests.site.wording import worded
+from contests.visibility.access import has_started
 from judging.text import many
 
 MAX_FILES_MB = 8

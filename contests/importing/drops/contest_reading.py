@@ -17,7 +17,7 @@ from contests.importing.problems import unpacked
 from contests.importing.teams.lines import Line
 from contests.models import Drop, DropState
 from contests.tasks import limited
-from contests.visibility import limit_of
+from contests.visibility.lookups import limit_of
 from judging.files import open_file, remove_unattached, store
 from judging.models import StoredFile
 from judging.text import storable

@@ -12,7 +12,6 @@ from django.db.models import F
 from config.shared.database import database_now
 from config.shared.limit import Limit, reaches
 from config.shared.signing import sign
-from contests.access import has_started
 from contests.changes.effects import Topic, secrets_in, sentences_of
 from contests.changes.hiding import allowing
 from contests.changes.path import EffectsUnconfirmed, current_attempt, make_change
@@ -38,7 +37,8 @@ from contests.pools.routing import configure
 from contests.problems import packages, trials
 from contests.problems.measured_limits import give_way_to_package, set_usual_limit
 from contests.problems.titles import title_from_name
-from contests.visibility import limit_of
+from contests.visibility.access import has_started
+from contests.visibility.lookups import limit_of
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
 from judging.models import present_version
 from judging.text import cut, storable

@@ -5,10 +5,10 @@ from datetime import datetime
 
 from django.urls import reverse_lazy
 
-from contests.access import is_over
 from contests.importing.generating.status import generating_of
 from contests.matters import Trouble
 from contests.models import Activity, Assignment
+from contests.visibility.access import is_over
 from judging.alerts import FixPage
 from judging.models import ItemState, RejudgingItem, RejudgingState, present_versions
 from judging.models.present import lanes_without_tests

@@ -5,7 +5,6 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 
 from config.shared.database import database_now
-from contests.access import has_started
 from contests.changes.effects import Topic, sentences_of
 from contests.changes.path import EffectsUnconfirmed, current_attempt, make_change
 from contests.changes.trial import new_problem_may_have_effects
@@ -22,6 +21,7 @@ from contests.models.external_ids import keep_problem_id
 from contests.problems import hidden_output, packages
 from contests.problems.measured_limits import give_way_to_package
 from contests.tasks import limited
+from contests.visibility.access import has_started
 from judging.errors import Refusal
 from judging.models import StoredFile, present_version
 from judging.text import many

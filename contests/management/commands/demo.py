@@ -11,7 +11,7 @@ from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 from rich.console import Console
 
-from config.standalone.processes import Died
+from config.operations.standalone.processes import Died
 from contests.demo.api_client import Unexpected
 from contests.demo.programs import Programs, alone_in, free_port
 from contests.demo.run import Demo, Output
@@ -28,7 +28,7 @@ class Command(BaseCommand):
     requires_system_checks: tuple[str, ...] = ()
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """`--data` and `--reset` are handled before Django starts (config/launch.py), except for the runners' files."""
+        """`--data` and `--reset` are handled before Django starts (config/launcher/launch.py), except for the runners' files."""
         parser.add_argument("--exit", action="store_true", help="stop everything at the end instead of serving on")
         parser.add_argument("--no-runners", action="store_true", help="only make the contest and serve it")
         parser.add_argument("--transport", choices=("rest", "channel"), default="rest", help="how the runners talk to the server")

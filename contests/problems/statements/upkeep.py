@@ -2,7 +2,6 @@
 
 import structlog
 
-from contests.access import ended_now
 from contests.models import Assignment
 from contests.models.problems import HANDOUT, StatementPdf
 from contests.problems.statements import cache
@@ -10,6 +9,7 @@ from contests.problems.statements.background import ask_for_pages
 from contests.problems.statements.contents import KEPT, statement_of
 from contests.problems.statements.conversion import pages_folder
 from contests.problems.statements.statement import Statement, contents_folder
+from contests.visibility.access import ended_now
 from judging.files.facts import fill_missing_facts
 from judging.models import ProblemVersion, present_versions
 from judging.transactions import let_go

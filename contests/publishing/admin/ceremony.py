@@ -11,7 +11,6 @@ from django.template.response import TemplateResponse
 from django.utils import timezone
 from django.views.decorators.http import require_POST, require_safe
 
-from contests.access import EVERYTHING, is_frozen, is_over
 from contests.admin.shared.consequences import revealed_in_words, without_verdict
 from contests.admin.shared.page import contest_page, note
 from contests.publishing.admin.ceremony_script import Json, script_of
@@ -20,6 +19,7 @@ from contests.scoreboard.board import Board, board_of
 from contests.site.viewer import Viewer
 from contests.site.wording import worded
 from contests.submissions.rejudgings import held_rejudgings
+from contests.visibility.access import EVERYTHING, is_frozen, is_over
 from judging.errors import Refusal
 from judging.models import Job
 from judging.rules.states import OPEN

@@ -8,7 +8,6 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from contests.access import EVERYTHING, clock_start
 from contests.models import Activity
 from contests.publishing import medals_of
 from contests.scoreboard.affiliations import Affiliation, affiliations_of
@@ -17,6 +16,7 @@ from contests.site.cells import Line, reached, shown_cell
 from contests.standings.awards import HONORS, MEDALS, Kind, awards
 from contests.standings.compute import EMPTY, Row, merit
 from contests.standings.resolver import Step, resolve
+from contests.visibility.access import EVERYTHING, clock_start
 
 Json = dict[str, Any]
 TeamAwards = dict[Kind, list[str]]

@@ -6,12 +6,12 @@ from dataclasses import replace
 from django.urls import reverse
 
 from config.shared.admin.html import page_of
-from contests.access import is_frozen
 from contests.matters import DONE, TO_DO, WRONG, Check
 from contests.models import Activity
 from contests.models.options import is_class
 from contests.publishing import newest, readiness, superseded
 from contests.site.viewer import Viewer
+from contests.visibility.access import is_frozen
 
 
 def final_checks(viewer: Viewer) -> Iterator[Check]:

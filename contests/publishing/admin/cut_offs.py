@@ -3,12 +3,12 @@
 from django.utils.translation import override
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING
 from contests.models import Activity
 from contests.scoreboard.board import Board, board_of
 from contests.site.cells import reached
 from contests.site.wording import worded
 from contests.standings.awards import MEDALS, Medals, awards
+from contests.visibility.access import EVERYTHING
 from judging.text import many
 
 

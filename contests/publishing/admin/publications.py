@@ -23,7 +23,7 @@ from contests.publishing.admin.exports import mark_of, results_tsv
 from contests.publishing.proof import open_ledger
 from contests.publishing.ranking import day_titles
 from contests.publishing.site.proof import checker_download, download
-from contests.visibility import JURY
+from contests.visibility.lookups import JURY
 from judging.admin.actors import actors
 
 

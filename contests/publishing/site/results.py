@@ -10,13 +10,13 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
-from contests.access import Role, access_to
 from contests.models import Activity, Assignment, Publication
 from contests.publishing import ranking_of
 from contests.publishing.ranking import day_titles
 from contests.scoreboard.board import board_of
 from contests.site.scoreboard import confirmed, final_of
 from contests.site.viewer import viewer_of
+from contests.visibility.access import Role, access_to
 from judging.models import Job, LedgerRecord
 
 ALWAYS_COMPARED = 3

@@ -16,7 +16,7 @@ from django_otp import user_has_device
 from config.shared.accounts.login import device_for
 from contests.models import Activity
 from contests.site.accounts.forms import AccountPage
-from contests.visibility import known_to
+from contests.visibility.lookups import known_to
 from judging.api import tokens
 from judging.errors import Refusal
 from judging.models.tokens import NAME_LENGTH, revoke_tokens

@@ -19,8 +19,8 @@ from django.utils.crypto import salted_hmac
 from config.shared.database import prepared_cursor
 from contests.models import AFTER_THE_END
 from contests.registry import STALE
-from contests.secrecy import Sight
 from contests.site.viewer import Viewer
+from contests.visibility.secrecy import Sight
 from judging.ledger.restarts import SERVER_RUN
 
 STORED = "assize.stored"

@@ -7,13 +7,13 @@ from typing import NamedTuple
 from uuid import UUID
 
 from config.shared.database import prepared_cursor
-from contests.access import Access, Role, access_to
-from contests.hidden_twins import secret_lanes
 from contests.models import Activity, Interruption, Participant
 from contests.scoreboard.board import Board, board_of
 from contests.site.live.fingerprints import setup_fingerprint
 from contests.site.live.subscription import Reader
 from contests.site.viewer import Viewer, interruptions_of
+from contests.visibility.access import Access, Role, access_to
+from contests.visibility.hidden_twins import secret_lanes
 
 LONGEST_QUIET = timedelta(seconds=10)
 """Some things change by the clock without changing a fingerprint, such as the line of time."""

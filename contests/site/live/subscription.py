@@ -9,9 +9,9 @@ from django.conf import settings
 from django.http import HttpRequest, HttpResponse, QueryDict
 from django.views.decorators.http import require_safe
 
-from contests.access import Role
 from contests.site.confinement import is_working
 from contests.site.viewer import viewer_of
+from contests.visibility.access import Role
 from judging.text import storable
 
 READER = "assize.reader"

@@ -16,7 +16,6 @@ from django.http import Http404
 from django.utils.translation import override
 
 from config.shared.prepared import InArray, Parameter, prepared
-from contests.access import Access, Role
 from contests.models import Activity, Participant
 from contests.registry import NEWS
 from contests.site.board_pages import HALL_COLUMN, hall_page, page_for
@@ -28,6 +27,7 @@ from contests.site.live.rows import RenderedRows, RowsState
 from contests.site.live.snapshot import Moment, Snapshot, read_moment
 from contests.site.live.subscription import PageKind, Subscription, parsed
 from contests.site.scoreboard import has_table
+from contests.visibility.access import Access, Role
 
 TEAMS_A_SECOND = 50
 """So many teams' pages are checked in turn, for changes without an announcement: a place, or a ruling of the jury."""

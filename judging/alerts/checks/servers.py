@@ -8,7 +8,7 @@ from datetime import timedelta
 from django.conf import settings
 
 from config.db_backend import availability
-from config.disk import MIB, NEARLY_FULL_BYTES, RELIEF, least_room
+from config.operations.disk import MIB, NEARLY_FULL_BYTES, RELIEF, least_room
 from config.shared.database import Clock
 from judging.alerts import receivers
 from judging.alerts.checks.failing_submissions import SUBMITTING, failure_alerts, forget_failures

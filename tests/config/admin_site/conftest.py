@@ -1,3 +1,3 @@
-from tests.support.operators import client
+from tests.support.scenes.operators import client
 
 __all__ = ["client"]

@@ -14,7 +14,7 @@ from django.urls import reverse
 from judging.files.presence import why_away
 from judging.models import Job
 from tests import factories
-from tests.support.reading import elements, words
+from tests.support.pages.reading import elements, words
 
 pytestmark = pytest.mark.django_db
 

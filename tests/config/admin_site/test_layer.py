@@ -12,7 +12,7 @@ from config.shared.admin.merging import MergingForm
 from config.shared.admin.options import BaseAdmin, ReadOnlyAdmin
 from runners.models import Runner
 from tests import factories
-from tests.support.reading import told
+from tests.support.pages.reading import told
 
 pytestmark = pytest.mark.quick
 

@@ -10,7 +10,7 @@ from django_otp.plugins.otp_static.models import StaticToken
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from tests.factories import UserFactory
-from tests.support.levels import first_in_gate
+from tests.support.harness.levels import first_in_gate
 
 pytestmark = pytest.mark.django_db
 

@@ -10,10 +10,10 @@ from django.test import Client
 
 from contests.models import Assignment, Participant
 from tests import factories
-from tests.support.dropping import archive, drop, drop_from_page, problem, under
-from tests.support.levels import first_in_gate
-from tests.support.reading import words
-from tests.support.tasks import run_tasks
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.reading import words
+from tests.support.problems.dropping import archive, drop, drop_from_page, problem, under
 
 pytestmark = pytest.mark.django_db(transaction=True)
 BROWSER = {"Accept": "text/html,*/*"}

@@ -1,3 +1,3 @@
-from tests.support.operating import own_storage
+from tests.support.servers.operating import own_storage
 
 __all__ = ["own_storage"]

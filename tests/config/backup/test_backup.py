@@ -12,11 +12,11 @@ from django.core.files.storage import default_storage
 from django.core.management import CommandError
 from django.db import connection
 
-from config.backup import history, postgres, restore, stored
-from config.backup.archive import verified
+from config.operations.backup import history, postgres, restore, stored
+from config.operations.backup.archive import verified
+from contests.features.webhooks.sending import send_due
+from contests.features.webhooks.upkeep import alerts_of_webhooks
 from contests.models import Webhook
-from contests.webhooks.sending import send_due
-from contests.webhooks.upkeep import alerts_of_webhooks
 from judging import files, queue
 from judging.alerts import incidents
 from judging.alerts.checks.queue import REAPER
@@ -28,13 +28,13 @@ from judging.files.garbage import remove_unattached
 from judging.models import Job, StoredFile, Submission, ToolchainArchive
 from runners.models import Runner
 from tests import factories
-from tests.support import toolchains
-from tests.support.fleets import Fleet
-from tests.support.ledger import damage, equal, role_of_application
-from tests.support.operating import run, store_in
-from tests.support.queue import report
-from tests.support.releases import new_database, rows, schema, using
-from tests.support.webhooks import some_message
+from tests.support.jobs.fleets import Fleet
+from tests.support.jobs.ledger import damage, equal, role_of_application
+from tests.support.jobs.queue import report
+from tests.support.runner import toolchains
+from tests.support.servers.operating import run, store_in
+from tests.support.servers.releases import new_database, rows, schema, using
+from tests.support.services.webhooks import some_message
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -358,7 +358,7 @@ def test_daily_backups_share_one_copy_of_a_toolchain_which_a_restore_brings_back
 
 
 def test_a_restored_webhook_sends_nothing_and_says_so(file, elsewhere, monkeypatch):
-    monkeypatch.setattr("contests.webhooks.sending.post_all", lambda *_: pytest.fail("It sent."))
+    monkeypatch.setattr("contests.features.webhooks.sending.post_all", lambda *_: pytest.fail("It sent."))
     some_message(factories.ParticipantFactory())
     run("backup", file)
 

@@ -17,16 +17,16 @@ from django.core.files.uploadedfile import SimpleUploadedFile, TemporaryUploaded
 from django.core.management import CommandError
 from django.utils import timezone
 
-from config import disk
 from config.admin_site import first_administrator
-from config.backup import daily, handover, leftovers, postgres, room
-from config.server.refused import refused_answer
+from config.operations import disk
+from config.operations.backup import daily, handover, leftovers, postgres, room
+from config.operations.server.refused import refused_answer
 from config.shared import scratch_folders
 from judging.errors import PayloadTooLarge
 from judging.management.output_file import output_file
 from tests import factories
-from tests.support.operating import run
-from tests.support.reading import words
+from tests.support.pages.reading import words
+from tests.support.servers.operating import run
 
 pytestmark = pytest.mark.quick
 

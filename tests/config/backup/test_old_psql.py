@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import pytest
 from django.core.management import CommandError
 
-from config.backup import postgres
+from config.operations.backup import postgres
 from runners import conda_forge
 
 pytestmark = pytest.mark.quick

@@ -11,8 +11,8 @@ from django.core.management import CommandError, call_command
 
 from judging.ledger.replay.__main__ import main as replay
 from tests import factories
-from tests.support.ledger import damage
-from tests.support.operating import run
+from tests.support.jobs.ledger import damage
+from tests.support.servers.operating import run
 
 pytestmark = pytest.mark.quick
 

@@ -14,18 +14,18 @@ from django.db.migrations.recorder import MigrationRecorder
 from django.utils import timezone
 
 from config.admin_site import first_administrator
-from config.backup import daily, handover, history, stored
-from config.backup.archive import verified
-from config.standalone.restoring import restore_handed_over
-from contests.colleagues.invitations import invite
-from contests.contest_api.keys import create_key
+from config.operations.backup import daily, handover, history, stored
+from config.operations.backup.archive import verified
+from config.operations.standalone.restoring import restore_handed_over
+from contests.features.colleagues.invitations import invite
+from contests.features.contest_api.keys import create_key
 from judging import queue
 from judging.capacity.survey import Survey
 from judging.files.blobs import blob_name
 from judging.models import StoredFile
 from tests import factories
-from tests.support.operating import run
-from tests.support.reading import words
+from tests.support.pages.reading import words
+from tests.support.servers.operating import run
 
 pytestmark = pytest.mark.django_db(transaction=True)
 PAGE = "/admin/backups/"

@@ -16,9 +16,9 @@ from pathlib import Path
 
 import pytest
 
-from config import bootstrap
 from config.dev_postgres.lifetime import PROJECT
 from config.dev_postgres.os_user import Account
+from config.launcher import bootstrap
 
 pytestmark = pytest.mark.quick
 
@@ -30,7 +30,7 @@ mkdir tinything-1.0.dist-info
 START = """
 import sys
 from pathlib import Path
-from config import bootstrap
+from config.launcher import bootstrap
 bootstrap.enter(Path(__file__).parent, testing=sys.argv[1:] == ["test"])
 import tinything
 print("inside", tinything.VERSION, sys.argv[1:])
@@ -74,10 +74,10 @@ def write_wheel(folder: Path, package: str, version: str, content: dict[str, str
 @pytest.fixture
 def clone(deep: Path) -> Path:
     """A project as fresh from git, in a deep path, that needs one package."""
-    (deep / "config").mkdir()
+    (deep / "config/launcher").mkdir(parents=True)
     (deep / "wheels").mkdir()
     for module in ("bootstrap.py", "pins.py", "pip_settings.py"):
-        shutil.copy(PROJECT / "config" / module, deep / "config")
+        shutil.copy(PROJECT / "config/launcher" / module, deep / "config/launcher")
     (deep / "config" / "__init__.py").touch()
     (deep / "start.py").write_text(START)
     (deep / "pip.conf").write_text("[install]\nno-index = true\n")

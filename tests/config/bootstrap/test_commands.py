@@ -45,7 +45,7 @@ def test_the_whole_suite_runs_on_all_processors_also_with_the_long_tests(monkeyp
 
 def test_each_line_of_the_summary_says_what_became_of_its_test(tmp_path):
     (tmp_path / "conftest.py").write_text(
-        "from tests.support.progress import Progress\n"
+        "from tests.support.harness.progress import Progress\n"
         "def pytest_sessionstart(session):\n"
         "    plugins = session.config.pluginmanager\n"
         "    plugins.register(Progress(plugins.getplugin('terminalreporter')), 'progress')\n"

@@ -11,9 +11,9 @@ from packaging.requirements import Requirement
 from packaging.specifiers import SpecifierSet
 from packaging.utils import canonicalize_name
 
-from config import bootstrap
-from config.launch import PROJECT
-from config.pins import generated_files
+from config.launcher import bootstrap
+from config.launcher.launch import PROJECT
+from config.launcher.pins import generated_files
 
 pytestmark = pytest.mark.quick
 
@@ -62,7 +62,7 @@ def test_a_package_installs_what_its_lock_has(folder, lock, python):
 def test_the_generated_files_agree_with_their_source():
     stale = [file for file, text in generated_files(PROJECT).items() if file.read_text() != text]
 
-    assert stale == [], "run: python3 -m config.pins"
+    assert stale == [], "run: python3 -m config.launcher.pins"
 
 
 def test_an_extra_has_the_versions_that_are_tested():

@@ -6,7 +6,8 @@ from pathlib import Path
 import pytest
 from django.core.exceptions import ImproperlyConfigured
 
-from config import env_file, launch
+from config.launcher import launch
+from config.settings_parts import env_file
 
 pytestmark = pytest.mark.quick
 

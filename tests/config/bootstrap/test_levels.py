@@ -7,10 +7,10 @@ import sys
 import pytest
 from django.db import connection
 
-from config.launch import PROJECT
-from tests.support.budget import METER
-from tests.support.meeting import in_threads
-from tests.support.patience import until
+from config.launcher.launch import PROJECT
+from tests.support.harness.budget import METER
+from tests.support.harness.patience import until
+from tests.support.jobs.meeting import in_threads
 
 MIXED = """
 import pytest
@@ -24,7 +24,7 @@ def test_long(case): pass
 """
 SWEEPS = """
 import pytest
-from tests.support.levels import first_in_gate
+from tests.support.harness.levels import first_in_gate
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("case", ["z", "a"])
 def test_outside(case): pass
@@ -44,7 +44,7 @@ def test_values(value): pass
 """
 COSTLY = """
 import pytest
-from tests.support.budget import METER, MOST_STATEMENTS
+from tests.support.harness.budget import METER, MOST_STATEMENTS
 @pytest.fixture(scope="module")
 def shared(): METER.statements += 1
 @pytest.fixture

@@ -7,13 +7,13 @@ import pytest
 from django.test import Client
 
 from config.management.commands.start import listener_for
-from config.server.https_cookies import with_own_names, with_usual_names
+from config.operations.server.https_cookies import with_own_names, with_usual_names
+from config.operations.standalone.certificate import install_certificate
 from config.shared.accounts.own_https import certificate_file
-from config.standalone.certificate import install_certificate
 from judging.api.tokens import add_token
 from runners.models import ServerCertificate
 from tests import factories
-from tests.support.reading import texts
+from tests.support.pages.reading import texts
 
 PASSWORD = "chalk and blackboard"
 SERVER, OTHER = "192.0.2.7", "192.0.2.50"

@@ -15,10 +15,10 @@ import pytest
 from django.conf import settings
 
 from config import dev_postgres
-from config.launch import PROJECT
-from tests.support.front import empty_database
-from tests.support.patience import until
-from tests.support.standalone import Standalone
+from config.launcher.launch import PROJECT
+from tests.support.harness.patience import until
+from tests.support.servers.front import empty_database
+from tests.support.servers.standalone import Standalone
 
 pytestmark = pytest.mark.exhaustive
 
@@ -31,7 +31,7 @@ import os, pathlib, subprocess, sys, tempfile
 from django.conf import settings
 from django.core.files.base import ContentFile
 from django.core.files.storage import default_storage
-from tests.support import scene
+from tests.support.scenes import scene
 
 def test_a_contest(transactional_db, tmp_path):
     scene.play()
@@ -131,7 +131,7 @@ def test_a_real_contest_in_the_checkout_is_the_same_after_the_tests(checkout, re
     del site.env["ASSIZE_DATA"]
     try:
         site.start("--no-runner")
-        filled = site.run("shell", "-c", "from tests.support import scene; scene.play()")
+        filled = site.run("shell", "-c", "from tests.support.scenes import scene; scene.play()")
     finally:
         site.stop()
     assert filled.returncode == 0, filled.stderr

@@ -2,7 +2,7 @@
 
 import pytest
 
-from config import pip_settings
+from config.launcher import pip_settings
 
 pytestmark = pytest.mark.quick
 

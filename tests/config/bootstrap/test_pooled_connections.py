@@ -9,7 +9,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 
 from config.db_backend import base
 from config.db_backend.base import lives
-from tests.support.killing import terminate
+from tests.support.jobs.killing import terminate
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.quick]
 

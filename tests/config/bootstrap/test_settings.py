@@ -9,9 +9,9 @@ import pytest
 from django.conf import settings
 from django.test import Client
 
-from config import launch
-from tests.support.levels import first_in_gate
-from tests.support.own_site import NO_ENV_FILE
+from config.launcher import launch
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.own_site import NO_ENV_FILE
 
 PRODUCTION = {
     **NO_ENV_FILE,

@@ -3,11 +3,11 @@
 import subprocess
 import sys
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 
 SIGNAL_DURING_A_FORK = """
 import os, signal, subprocess, time
-from config.standalone import signals
+from config.operations.standalone import signals
 
 signals.AGAIN_SECONDS = 0.1
 signals.interrupt_at_signals()

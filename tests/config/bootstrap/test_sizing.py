@@ -6,7 +6,7 @@ import pytest
 from django.core.management import CommandError, call_command
 
 from config.management.commands.start import Command
-from config.standalone.sizing import GIB, Sizing
+from config.operations.standalone.sizing import GIB, Sizing
 from runners.agent import machine_size as size
 from runners.agent.cli import parser
 

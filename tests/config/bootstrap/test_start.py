@@ -12,19 +12,19 @@ from django.contrib.auth.models import User
 from django.core.management import CommandError, call_command
 from django.test import Client
 
-from config import folders, launch
 from config.admin_site import first_administrator
+from config.launcher import folders, launch
+from config.operations.standalone import local_runner, network, parts
+from config.operations.standalone.processes import Died
+from config.operations.standalone.supervisor import Supervisor
 from config.shared.accounts import demo_passwords
 from config.shared.database import Clock
-from config.standalone import local_runner, network, parts
-from config.standalone.processes import Died
-from config.standalone.supervisor import Supervisor
 from runners import conda_forge
 from runners.agent.client.identity import load_identity
 from runners.agent.sandbox import BoxSettings, Command, Limits, open_box
 from runners.models import Runner, RunnerState
 from tests.factories import RunnerFactory, UserFactory
-from tests.support.patience import until
+from tests.support.harness.patience import until
 
 pytestmark = pytest.mark.quick
 

@@ -8,11 +8,11 @@ from types import SimpleNamespace
 import pytest
 
 from config import dev_postgres
-from config.standalone import logs, parts, waiting
-from config.standalone.network import Listener
-from config.standalone.processes import Died
-from config.standalone.supervisor import Supervisor
-from tests.support.patience import until
+from config.operations.standalone import logs, parts, waiting
+from config.operations.standalone.network import Listener
+from config.operations.standalone.processes import Died
+from config.operations.standalone.supervisor import Supervisor
+from tests.support.harness.patience import until
 
 pytestmark = pytest.mark.quick
 
@@ -92,8 +92,8 @@ def slow_site(tmp_path, monkeypatch):
         site.seconds += 10
 
     monkeypatch.setattr(waiting, "time", SimpleNamespace(sleep=sleep, monotonic=lambda: site.seconds))
-    monkeypatch.setattr("config.standalone.supervisor.ASSIZE", ["sh", "-c", "exec sleep 60"])
-    monkeypatch.setattr("config.standalone.supervisor.answers", lambda _: site.seconds >= site.answers_at * 60)
+    monkeypatch.setattr("config.operations.standalone.supervisor.ASSIZE", ["sh", "-c", "exec sleep 60"])
+    monkeypatch.setattr("config.operations.standalone.supervisor.answers", lambda _: site.seconds >= site.answers_at * 60)
     listener = Listener("127.0.0.1", 1)
     supervisor = Supervisor(tmp_path, listener, site.said.append)
     site.serve = lambda: supervisor._serve(listener.local_url)

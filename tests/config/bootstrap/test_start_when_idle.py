@@ -8,15 +8,15 @@ from types import SimpleNamespace
 import pytest
 from django.db import OperationalError, connection, transaction
 
+from config.operations.standalone import parts
+from config.operations.standalone.needless_jobs import LATELY, is_needless
 from config.shared.database import Clock
-from config.standalone import parts
-from config.standalone.needless_jobs import LATELY, is_needless
 from judging.alerts.checks.servers import SERVER_LATE, note_server
 from judging.alerts.watch import note_alerts
 from judging.ledger.audit import audit
 from judging.models import Installation
 from judging.queue import sweep
-from tests.support.patience import until
+from tests.support.harness.patience import until
 
 pytestmark = pytest.mark.quick
 

@@ -7,12 +7,12 @@ import sys
 from django.templatetags.static import static
 from django.test import Client
 
-from config.standalone.static_files import collect_if_changed
+from config.operations.standalone.static_files import collect_if_changed
 
 COLLECT_NOTHING = """
 import django
 from django.conf import settings
-from config.standalone.static_files import collect_if_changed
+from config.operations.standalone.static_files import collect_if_changed
 settings.INSTALLED_APPS = ["django.contrib.staticfiles"]
 django.setup()
 collect_if_changed()
@@ -25,7 +25,7 @@ def test_a_file_gets_a_new_name_when_it_changes_and_its_plain_name_still_answers
     source.write_text("p { color: red }" * 100)
     settings.STATICFILES_DIRS, settings.STATIC_ROOT = [tmp_path / "sources"], tmp_path / "static"
     settings.STATICFILES_FINDERS = ["django.contrib.staticfiles.finders.FileSystemFinder"]
-    settings.STORAGES = settings.STORAGES | {"staticfiles": {"BACKEND": "config.standalone.static_files.Storage"}}
+    settings.STORAGES = settings.STORAGES | {"staticfiles": {"BACKEND": "config.operations.standalone.static_files.Storage"}}
     settings.WHITENOISE_USE_FINDERS = settings.WHITENOISE_AUTOREFRESH = False
 
     collect_if_changed()

@@ -104,7 +104,7 @@ def test_a_server_that_never_gets_ready_on_a_full_disk_is_stopped(home, monkeypa
     monkeypatch.setattr(server, "FULL_DISK_SECONDS", 0)
     monkeypatch.setattr(server, "_postmaster", lambda _: True)
     monkeypatch.setattr(server, "stop", stop := Mock())
-    monkeypatch.setattr("config.disk.free_bytes", lambda _: 0)
+    monkeypatch.setattr("config.operations.disk.free_bytes", lambda _: 0)
 
     with pytest.raises(dev_postgres.Impossible, match="is full"):
         server._comes_up(reach(home), home / "pg15")

@@ -9,15 +9,15 @@ from django.core.management import CommandError, call_command
 from django.db import DatabaseError, IntegrityError, connection, transaction
 from django.test import Client
 
-from config import launch
-from config.command_line import CommandLine
+from config.launcher import launch
+from config.launcher.command_line import CommandLine
 from config.shared.errors import NotStored
 from judging import queue
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
 from judging.transactions import other_cause, storage_refusal
 from runners.registration import Introduction, register
 from tests import factories
-from tests.support.reading import words
+from tests.support.pages.reading import words
 
 pytestmark = [pytest.mark.quick, pytest.mark.django_db]
 

@@ -3,8 +3,8 @@
 import pytest
 
 from config import dev_postgres
-from config.command_line import LEDGER_GUARDS
-from tests.support.standalone import standalone
+from config.launcher.command_line import LEDGER_GUARDS
+from tests.support.servers.standalone import standalone
 
 SUBMIT = "from tests import factories; factories.submission()"
 

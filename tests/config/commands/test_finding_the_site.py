@@ -10,9 +10,10 @@ import sys
 import pytest
 from django.core.management import get_commands
 
-from config import dev_postgres, launch
-from tests.support import needs
-from tests.support.standalone import standalone
+from config import dev_postgres
+from config.launcher import launch
+from tests.support.harness import needs
+from tests.support.servers.standalone import standalone
 
 
 def assize(site, *arguments, feed="", before=(), **variables):
@@ -112,7 +113,7 @@ def test_a_mistyped_flag_does_not_reset_the_demo(nowhere):
 
 
 def test_the_help_of_every_command_names_the_option():
-    from config.command_line import CommandLine
+    from config.launcher.command_line import CommandLine
 
     for name in get_commands():
         assert "--data DIR" in CommandLine(["assize"]).fetch_command(name).create_parser("assize", name).format_help(), name

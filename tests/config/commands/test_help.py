@@ -5,9 +5,9 @@ import re
 import pytest
 from django.core.management import get_commands
 
-from config.command_line import CommandLine
-from config.command_list import GROUPS
-from config.launch import PROJECT
+from config.launcher.command_line import CommandLine
+from config.launcher.command_list import GROUPS
+from config.launcher.launch import PROJECT
 from runners.agent import VERSION
 
 pytestmark = pytest.mark.quick
@@ -29,7 +29,7 @@ def printed(capsys, monkeypatch):
 
 
 def test_each_of_our_commands_is_in_one_group():
-    ours = {path.stem for path in (*PROJECT.glob(f"*/{COMMANDS}"), *PROJECT.glob(f"contests/*/{COMMANDS}"))}
+    ours = {path.stem for path in (*PROJECT.glob(f"*/{COMMANDS}"), *PROJECT.glob(f"contests/**/{COMMANDS}"))}
 
     assert sorted(LISTED) == sorted(ours | {"test"})
 

@@ -8,11 +8,11 @@ from urllib.parse import urlsplit
 import pytest
 from django.db import connection
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from runners.agent.packages.formats import KINDS
 from runners.agent.problem_types import PACKAGE_TYPES
-from tests.support.fleets import Fleet
-from tests.support.own_site import NO_ENV_FILE
+from tests.support.harness.own_site import NO_ENV_FILE
+from tests.support.jobs.fleets import Fleet
 
 REAP = """
 import sys
@@ -27,7 +27,7 @@ print(*sys.modules)
 """
 AS_A_COMMAND = """
 import django
-from config.command_line import CommandLine
+from config.launcher.command_line import CommandLine
 CommandLine(["assize", "reap"])
 django.setup()
 """

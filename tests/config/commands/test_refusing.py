@@ -6,8 +6,8 @@ import sys
 
 import pytest
 
-from config import launch
-from tests.support.front import empty_database
+from config.launcher import launch
+from tests.support.servers.front import empty_database
 
 PRODUCTION = {
     "ASSIZE_SECRET_KEY": "k" * 20 + "0123456789-abcdefghijklmnopqrstuvwxyz",

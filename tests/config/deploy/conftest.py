@@ -2,7 +2,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from tests.support.deployment import free_ports, from_conda_forge, listening
+from tests.support.servers.deployment import free_ports, from_conda_forge, listening
 
 
 @pytest.fixture

@@ -8,12 +8,12 @@ from contextlib import closing
 
 import pytest
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from runners.agent.client.http import Http
 from runners.agent.client.responses import Unreachable
-from tests.support.contests import operator_with
-from tests.support.deployment import DEPLOY, nginx
-from tests.support.reading import texts
+from tests.support.pages.reading import texts
+from tests.support.scenes.contests import operator_with
+from tests.support.servers.deployment import DEPLOY, nginx
 
 
 @pytest.mark.parametrize(

@@ -8,11 +8,11 @@ from contextlib import ExitStack
 import pytest
 import yaml
 
-from config.standalone.parts import JOBS
+from config.operations.standalone.parts import JOBS
 from runners.agent import VERSION
 from runners.agent.cli import parser
-from tests.support.deployment import DEPLOY, certificate, free_ports, from_conda_forge, listening
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.servers.deployment import DEPLOY, certificate, free_ports, from_conda_forge, listening
 
 pytestmark = pytest.mark.exhaustive
 

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.support import needs
-from tests.support.deployment import DEPLOY
+from tests.support.harness import needs
+from tests.support.servers.deployment import DEPLOY
 
 CRON = (DEPLOY / "assize.cron").read_text()
 LINES = re.findall(r"(?m)^(?:# )?(?:[\d*/]+ +){5}assize +(.+)", CRON)

@@ -10,9 +10,9 @@ import pytest
 
 from config.dev_postgres.binaries import DOWNLOADS
 from config.dev_postgres.os_user import account_for
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from runners import conda_forge
-from tests.support.deployment import DEPLOY
+from tests.support.servers.deployment import DEPLOY
 from tests.system.kill.standby import Server
 
 pytestmark = [pytest.mark.timeout(600), pytest.mark.exhaustive]

@@ -8,9 +8,9 @@ import httpx
 import pytest
 from django.conf import settings
 
-from contests.access import Role
-from tests.support.deployment import ProductionServer, nginx
-from tests.support.patience import until
+from contests.visibility.access import Role
+from tests.support.harness.patience import until
+from tests.support.servers.deployment import ProductionServer, nginx
 
 pytestmark = pytest.mark.exhaustive
 BOARD = "/contests/cup/scoreboard"

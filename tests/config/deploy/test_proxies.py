@@ -14,14 +14,14 @@ import httpx
 import pytest
 from django.core.management import call_command
 
-from config.doctor.proxy import refuses_uploads
+from config.operations.doctor.proxy import refuses_uploads
 from judging.models import Job, Submission
 from runners.agent.client import tls
 from tests import factories
-from tests.support import deployment
-from tests.support.contests import PASSWORD, PYTHON, account, participant
-from tests.support.deployment import ProductionServer, caddy, nginx
-from tests.support.patience import ANSWER_SECONDS, until
+from tests.support.harness.patience import ANSWER_SECONDS, until
+from tests.support.scenes.contests import PASSWORD, PYTHON, account, participant
+from tests.support.servers import deployment
+from tests.support.servers.deployment import ProductionServer, caddy, nginx
 
 pytestmark = pytest.mark.exhaustive
 TEAMS, EACH = 6, 8

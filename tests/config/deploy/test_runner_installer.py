@@ -11,15 +11,15 @@ import termios
 
 import pytest
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from judging import queue
 from judging.models import Maintenance
 from runners.models import Runner
-from tests.support import needs
-from tests.support.channel import serving
-from tests.support.deployment import DEPLOY
-from tests.support.fleets import Fleet
-from tests.support.patience import until
+from tests.support.harness import needs
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import serving
+from tests.support.jobs.fleets import Fleet
+from tests.support.servers.deployment import DEPLOY
 
 pytestmark = pytest.mark.languages("python3")
 

@@ -14,15 +14,15 @@ import pytest
 from django.core.files.storage import default_storage
 from django.db import connection
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from judging import files
 from judging.errors import StorageUnavailable
 from judging.files import uploads
 from judging.models import Attachment, StoredFile
 from runners.agent.client.api import BATCH_BYTES
 from tests import factories
-from tests.support.own_site import NO_ENV_FILE
-from tests.support.protocol import Api
+from tests.support.harness.own_site import NO_ENV_FILE
+from tests.support.jobs.protocol import Api
 
 pytestmark = pytest.mark.exhaustive
 

@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from config.launch import PROJECT
-from config.standalone.parts import JOBS
+from config.launcher.launch import PROJECT
+from config.operations.standalone.parts import JOBS
 from runners.agent.cli import parser
-from tests.support import needs
-from tests.support.deployment import DEPLOY, from_conda_forge
+from tests.support.harness import needs
+from tests.support.servers.deployment import DEPLOY, from_conda_forge
 
 pytestmark = pytest.mark.quick
 

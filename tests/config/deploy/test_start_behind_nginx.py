@@ -8,9 +8,9 @@ import pytest
 from django.core import signing
 from django.urls import reverse
 
-from config.doctor.proxy import HEADER
-from tests.support.deployment import nginx
-from tests.support.standalone import standalone
+from config.operations.doctor.proxy import HEADER
+from tests.support.servers.deployment import nginx
+from tests.support.servers.standalone import standalone
 
 pytestmark = pytest.mark.exhaustive
 PASSWORD = "chalk and blackboard"

@@ -10,13 +10,13 @@ import sys
 import httpx
 import pytest
 
-from config.launch import PROJECT
-from tests.support import needs
-from tests.support.patience import until
-from tests.support.reading import texts
-from tests.support.runs import ADD, SUM
-from tests.support.standalone import HOST, standalone
-from tests.support.started_course import Course
+from config.launcher.launch import PROJECT
+from tests.support.harness import needs
+from tests.support.harness.patience import until
+from tests.support.pages.reading import texts
+from tests.support.scenes.runs import ADD, SUM
+from tests.support.servers.standalone import HOST, standalone
+from tests.support.servers.started_course import Course
 
 PASSWORD = "chalk and blackboard"
 

@@ -15,16 +15,16 @@ from django.test import override_settings
 from django.utils import timezone
 from msgspec.structs import replace
 
-from config.doctor import database, proxy
+from config.operations.doctor import database, proxy
 from contests.tasks.tables import rows
 from contests.tasks.worker import Worker
 from tests import factories
-from tests.support.channel import serving
-from tests.support.ledger import damage, diverged, role_of_application
-from tests.support.operating import run, store_in
-from tests.support.queue import report
-from tests.support.releases import new_database, using
-from tests.support.sample_tasks import note_priority
+from tests.support.harness.sample_tasks import note_priority
+from tests.support.jobs.channel import serving
+from tests.support.jobs.ledger import damage, diverged, role_of_application
+from tests.support.jobs.queue import report
+from tests.support.servers.operating import run, store_in
+from tests.support.servers.releases import new_database, using
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -121,14 +121,14 @@ def test_a_wrong_folder_a_broken_storage_and_a_full_disk_are_found(settings, tmp
     (tmp_path / "no folder").touch()
     store_in(settings, tmp_path / "no folder")
     assert "The file assize-storage-id cannot be read: [Errno 20]" in doctor()
-    monkeypatch.setattr("config.disk.free_bytes", lambda _: 1024)
+    monkeypatch.setattr("config.operations.disk.free_bytes", lambda _: 1024)
     assert "ERROR disk: The disk of" in doctor()
 
 
 def test_a_full_disk_is_named_in_each_remedy_and_logs_no_traceback(monkeypatch, settings, caplog):
     factories.stored_file()
     full = Mock(side_effect=OSError(errno.ENOSPC, "No space left on device"))
-    monkeypatch.setattr("config.disk.free_bytes", lambda _: 0)
+    monkeypatch.setattr("config.operations.disk.free_bytes", lambda _: 0)
     monkeypatch.setattr("django.core.files.storage.FileSystemStorage.save", full)
     monkeypatch.setattr("django.core.files.storage.FileSystemStorage.exists", full)
     settings.EMBEDDED = True

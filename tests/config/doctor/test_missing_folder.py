@@ -3,10 +3,10 @@
 import pytest
 from django.core.management import CommandError
 
-from config.doctor.storage import check_storage
+from config.operations.doctor.storage import check_storage
 from judging.management.commands import serve
 from tests import factories
-from tests.support.operating import run, store_in
+from tests.support.servers.operating import run, store_in
 
 pytestmark = pytest.mark.quick
 

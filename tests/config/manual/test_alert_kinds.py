@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from judging.alerts.current import declared_kinds
 
 pytestmark = pytest.mark.quick

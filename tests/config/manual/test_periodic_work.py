@@ -2,7 +2,7 @@
 
 import pytest
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from config.shared.registry import PERIODIC, Every
 
 

@@ -10,18 +10,18 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from contests.models import Participant
 from contests.standings.compute import Scoring
 from judging.models import Job
 from tests import factories
-from tests.support.channel import serving
-from tests.support.dropping import archive
-from tests.support.own_runner import OwnRunner
-from tests.support.own_types import API, Course
-from tests.support.reading import words
-from tests.support.tasks import run_tasks
-from tests.support.tokens import post
+from tests.support.apis.tokens import post
+from tests.support.harness.tasks import run_tasks
+from tests.support.jobs.channel import serving
+from tests.support.pages.reading import words
+from tests.support.problems.dropping import archive
+from tests.support.problems.own_types import API, Course
+from tests.support.runner.own_runner import OwnRunner
 
 pytestmark = pytest.mark.sandbox
 

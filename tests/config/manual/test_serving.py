@@ -5,8 +5,8 @@ import threading
 import pytest
 
 from config.manual import on_demand, render, sources
-from tests.support.patience import until
-from tests.support.reading import words
+from tests.support.harness.patience import until
+from tests.support.pages.reading import words
 
 pytestmark = pytest.mark.quick
 

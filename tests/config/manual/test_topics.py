@@ -7,8 +7,8 @@ import pytest
 
 from config.manual import sources, topics
 from tests.factories import UserFactory
-from tests.support.reading import attributes
-from tests.support.routes import all_routes
+from tests.support.pages.reading import attributes
+from tests.support.pages.routes import all_routes
 
 pytestmark = pytest.mark.quick
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.support.front import PATIENCE, serving
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.servers.front import PATIENCE, serving
 
 EMPTY = "DELETE FROM fake_job; DELETE FROM fake_submission; DELETE FROM fake_count"
 

@@ -24,10 +24,10 @@ from django.http import (
 from django.urls import path
 from psycopg.conninfo import conninfo_to_dict
 
-from config.server.app import Application
-from config.server.transfers import Client
-from config.server.uvicorn_http import Connection
-from config.server.wsgi_stream import send_whole
+from config.operations.server.app import Application
+from config.operations.server.transfers import Client
+from config.operations.server.uvicorn_http import Connection
+from config.operations.server.wsgi_stream import send_whole
 from config.shared.registry import SERVICES
 from contests.serving.shared_pages import SharedPages
 from judging.notify import Everyone, Fits, Judged, Poll, Work, announce

@@ -5,15 +5,15 @@ import json
 
 import pytest
 
-from config.server import admission
-from config.server.admission import Admission, Rank
-from config.server.busy import busy_answer
-from config.server.threads import Pools
-from config.server.wsgi_request import CallerGone
+from config.operations.server import admission
+from config.operations.server.admission import Admission, Rank
+from config.operations.server.busy import busy_answer
+from config.operations.server.threads import Pools
+from config.operations.server.wsgi_request import CallerGone
 from contests.serving.watched_contest import FEWEST_TEAMS_A_POLL, rest_after, teams_after
 from contests.site.live.watch import MOST_TEAMS_A_POLL
 from judging.errors import ServerBusy
-from tests.support.patience import SOON, until
+from tests.support.harness.patience import SOON, until
 
 pytestmark = pytest.mark.quick
 

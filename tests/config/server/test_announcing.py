@@ -8,10 +8,10 @@ import psycopg
 import pytest
 from django.db import connection, transaction
 
-from config.server.process import listen_parameters
+from config.operations.server.process import listen_parameters
 from judging.notify import Everyone, Hub, Judged, Listener, Work, announce, attach, listener
 from judging.notify.events import events_in
-from tests.support.patience import ANSWER_SECONDS, until
+from tests.support.harness.patience import ANSWER_SECONDS, until
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.quick]
 

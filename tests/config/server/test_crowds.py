@@ -6,9 +6,9 @@ from itertools import count
 
 import pytest
 
-from config.server import mass_writing
-from config.server.mass_writing import WRITES_A_TURN, Updates, write_to_all
-from config.server.server_sent import Connection, Event, Update, Version
+from config.operations.server import mass_writing
+from config.operations.server.mass_writing import WRITES_A_TURN, Updates, write_to_all
+from config.operations.server.server_sent import Connection, Event, Update, Version
 from contests.serving import shared_pages
 from contests.serving.shared_pages import SharedPages
 from contests.site.live.rows import RowsState

@@ -17,8 +17,8 @@ from judging.alerts.watch import note_alerts, show_life, tell_receivers
 from judging.errors import StorageUnavailable
 from judging.models import Incident, LedgerRecord
 from tests import factories
-from tests.support.alert_receiver import receiving
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.services.alert_receiver import receiving
 
 FILL = """
 CREATE FUNCTION no_room() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE {error}; END $$;

@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from tests.support.patience import until
+from tests.support.harness.patience import until
 
 LOGIN = b"POST /login HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}"
 

@@ -8,10 +8,10 @@ from uuid import uuid4
 
 import pytest
 
-from config.server import long_poll
-from config.server.long_poll import LongPoll, shortened
+from config.operations.server import long_poll
+from config.operations.server.long_poll import LongPoll, shortened
 from judging.notify import Everyone, Fits, Hub, Poll, Work, soon
-from tests.support.patience import SOON
+from tests.support.harness.patience import SOON
 
 pytestmark = pytest.mark.quick
 

@@ -13,10 +13,9 @@ import httpx
 import pytest
 from django.conf import settings
 
-from config.server.mass_writing import Updates
-from config.server.server_sent import Connection, Update, Version
-from contests.access import Role
-from contests.clarifications import questions as clarifications
+from config.operations.server.mass_writing import Updates
+from config.operations.server.server_sent import Connection, Update, Version
+from contests.features.clarifications import questions as clarifications
 from contests.models import Clarification, Participant
 from contests.serving import page_streams, watched_contest
 from contests.serving.page_streams import CROWD, MOST_OF_A_TEAM
@@ -25,11 +24,12 @@ from contests.site.live.page import PageState
 from contests.site.live.rows import RowsState
 from contests.site.live.subscription import PageKind, Reader, Subscription
 from contests.site.live.watch import ContestWatch, Poll
+from contests.visibility.access import Role
 from judging.errors import StorageUnavailable
 from tests.factories import ParticipantFactory, logged_in
-from tests.support.live_server import Server
-from tests.support.patience import ANSWER_SECONDS, SOON, until
-from tests.support.streams import OpenStream, stream_address
+from tests.support.harness.patience import ANSWER_SECONDS, SOON, until
+from tests.support.pages.streams import OpenStream, stream_address
+from tests.support.servers.live_server import Server
 
 
 @pytest.fixture

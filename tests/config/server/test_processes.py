@@ -14,10 +14,10 @@ import pytest
 from django.db import connection
 from psycopg.conninfo import make_conninfo
 
-from config import launch
-from config.server.process import TURN_SECONDS, settle
-from tests.support.front import PROJECT, serving
-from tests.support.patience import SOON, until
+from config.launcher import launch
+from config.operations.server.process import TURN_SECONDS, settle
+from tests.support.harness.patience import SOON, until
+from tests.support.servers.front import PROJECT, serving
 
 
 @pytest.fixture

@@ -13,9 +13,9 @@ from django.db import connection
 from psycopg.conninfo import make_conninfo
 
 from tests import factories
-from tests.support.channel import serving
-from tests.support.levels import first_in_gate
-from tests.support.patience import until
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import serving
 
 ROLE = f"read_only_{os.getpid()}"
 SETTING = "default_transaction_read_only"

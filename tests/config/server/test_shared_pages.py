@@ -7,7 +7,7 @@ import time
 import httpx
 import pytest
 
-from tests.support.patience import ANSWER_SECONDS, until
+from tests.support.harness.patience import ANSWER_SECONDS, until
 
 PAGE = "/contests/cup/scoreboard"
 

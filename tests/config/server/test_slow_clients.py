@@ -16,9 +16,9 @@ import pytest
 from uvicorn.config import Config
 from uvicorn.server import ServerState
 
-from config.server.uvicorn_http import Connection
-from tests.support.front import MEGABYTE, PATIENCE, peak_memory, serving
-from tests.support.patience import ANSWER_SECONDS, until
+from config.operations.server.uvicorn_http import Connection
+from tests.support.harness.patience import ANSWER_SECONDS, until
+from tests.support.servers.front import MEGABYTE, PATIENCE, peak_memory, serving
 
 FILES = "/api/v1/runner/files"
 

@@ -10,8 +10,8 @@ import pytest
 from websockets.exceptions import InvalidStatus
 from websockets.sync.client import connect
 
-from tests.support.front import MEGABYTE, peak_memory
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.servers.front import MEGABYTE, peak_memory
 
 
 def threads(site):

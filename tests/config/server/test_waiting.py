@@ -6,7 +6,7 @@ from uuid import uuid4
 
 import pytest
 
-from tests.support.patience import SOON, until
+from tests.support.harness.patience import SOON, until
 
 
 @pytest.fixture

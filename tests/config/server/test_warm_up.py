@@ -13,9 +13,9 @@ from unittest.mock import AsyncMock
 import pytest
 from django.utils import timezone
 
-from config.launch import PROJECT
-from config.server import process
-from config.server.app import Application
+from config.launcher.launch import PROJECT
+from config.operations.server import process
+from config.operations.server.app import Application
 from config.shared.registry import WARM_UP
 from contests.scoreboard import warm_up
 from tests import factories

@@ -14,9 +14,9 @@ from config.shared.accounts.passwords import hash_generated
 from config.shared.limit import Limit
 from contests.accounts import joining, openid, ownership, personal_codes, registration, reset_mail
 from contests.accounts.rate_limits import RateLimit
-from contests.colleagues import invitations
-from contests.contest_api.authentication import login_of
 from contests.errors import EnrolmentClosed
+from contests.features.colleagues import invitations
+from contests.features.contest_api.authentication import login_of
 from contests.models import (
     Activity,
     Clarification,

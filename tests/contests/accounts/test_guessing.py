@@ -9,7 +9,7 @@ from django_otp.oath import TOTP
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from config.shared.accounts import guessing, passwords
-from tests.support.contests import API, PASSWORD, account
+from tests.support.scenes.contests import API, PASSWORD, account
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -20,7 +20,7 @@ from contests.errors import RosterMoved
 from contests.importing import participant_import
 from judging.transactions import one_transaction
 from tests.factories import ActivityFactory, UserFactory
-from tests.support.reading import words
+from tests.support.pages.reading import words
 
 pytestmark = pytest.mark.django_db
 

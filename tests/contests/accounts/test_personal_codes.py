@@ -18,10 +18,10 @@ from contests.models import AccountOwner, Activity, ContestOptions, Participant,
 from contests.schedule import practice
 from judging.ledger.audit import audit
 from tests import factories
-from tests.support.classes import as_class
-from tests.support.locks import in_own_session
-from tests.support.open_forms import OpenForm, posted
-from tests.support.reading import attributes, elements, links, texts, words
+from tests.support.jobs.locks import in_own_session
+from tests.support.pages.open_forms import OpenForm, posted
+from tests.support.pages.reading import attributes, elements, links, texts, words
+from tests.support.scenes.classes import as_class
 
 LIST = "Team,Login,Group,Student ID\nAda Sample,ada.sample,North,007\nTom Late,tom.late,South,032"
 USED = "This code has been used."

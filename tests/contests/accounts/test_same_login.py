@@ -16,8 +16,8 @@ from contests.accounts import openid
 from contests.importing.jury_accounts import import_jury
 from contests.models import ContestOptions
 from tests.factories import ActivityFactory, ParticipantFactory, UserFactory, logged_in
-from tests.support.contests import participant, send
-from tests.support.reading import attributes, texts, words
+from tests.support.pages.reading import attributes, texts, words
+from tests.support.scenes.contests import participant, send
 
 pytestmark = pytest.mark.django_db
 

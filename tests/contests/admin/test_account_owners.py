@@ -12,9 +12,9 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 from django.utils import timezone
 
-from config.doctor.database import check_accounts
+from config.operations.doctor.database import check_accounts
 from contests.accounts import openid, registration
-from contests.clarifications import questions as clarifications
+from contests.features.clarifications import questions as clarifications
 from contests.models import Activity, ContestOptions
 from contests.pools.routing import assign
 from tests.factories import (
@@ -29,9 +29,9 @@ from tests.factories import (
     logged_in,
     package,
 )
-from tests.support.contests import API, program
-from tests.support.dropping import archive
-from tests.support.reading import texts, told, words
+from tests.support.pages.reading import texts, told, words
+from tests.support.problems.dropping import archive
+from tests.support.scenes.contests import API, program
 
 pytestmark = pytest.mark.django_db
 

@@ -6,7 +6,7 @@ import pytest
 from django.contrib.auth.models import Group, User
 
 from tests.factories import StaffFactory
-from tests.support.reading import words
+from tests.support.pages.reading import words
 
 pytestmark = [pytest.mark.django_db, pytest.mark.quick]
 PASSWORD = "a-long-password"

@@ -6,15 +6,15 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from contests.access import EVERYTHING
 from contests.models import Activity
 from contests.publishing.results import results
 from contests.publishing.standings import basis_of
 from contests.scoreboard.board import board_of
 from contests.standings.published import table_of
+from contests.visibility.access import EVERYTHING
 from tests.factories import ParticipantFactory
-from tests.support.dialogs import filled
-from tests.support.reading import words
+from tests.support.pages.dialogs import filled
+from tests.support.pages.reading import words
 
 MINUTE, TICK = timedelta(minutes=1), timedelta(microseconds=1)
 CLOCK_CHANGES = [

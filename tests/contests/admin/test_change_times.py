@@ -4,13 +4,13 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from contests.access import Role
 from contests.models import Activity
+from contests.visibility.access import Role
 from judging.queue import exclude
 from tests.factories import ActivityFactory
-from tests.support.dialogs import filled
-from tests.support.levels import first_in_gate
-from tests.support.reading import words
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.dialogs import filled
+from tests.support.pages.reading import words
 
 HOUR = timedelta(hours=1)
 

@@ -4,14 +4,14 @@ import pytest
 
 from config.shared.admin.forms import NO_REASON
 from config.shared.words import filled
-from contests.access import Role
 from contests.models import Activity, ContestOptions, Disqualification, Feedback, Participant
 from contests.publishing.medals import proposed_medals
 from contests.site.wording import WORDS, translated, worded
 from contests.standings.awards import Medals
-from tests.support.classes import as_class
-from tests.support.open_forms import OpenForm
-from tests.support.reading import attributes, elements, texts, words
+from contests.visibility.access import Role
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import attributes, elements, texts, words
+from tests.support.scenes.classes import as_class
 
 SETTINGS = "/admin/contest/cup/settings/"
 

@@ -7,9 +7,9 @@ import pytest
 from config.shared.database import database_now
 from contests.models import Activity, Round
 from tests.factories import RoundFactory
-from tests.support.classes import as_class
-from tests.support.open_forms import OpenForm
-from tests.support.reading import words
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import words
+from tests.support.scenes.classes import as_class
 
 DAY = timedelta(days=1)
 

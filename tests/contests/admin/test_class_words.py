@@ -8,12 +8,12 @@ from bs4 import BeautifulSoup
 from django.urls import resolve
 
 from config.shared.database import database_now
-from contests.access import Role
 from contests.models import Clarification
+from contests.visibility.access import Role
 from runners.models import Runner
 from tests.factories import ActivityFactory
-from tests.support.classes import as_class
-from tests.support.reading import attributes, links, texts
+from tests.support.pages.reading import attributes, links, texts
+from tests.support.scenes.classes import as_class
 
 WORD = re.compile(
     r".{0,40}\b(?:teams?|jury|contests?|clarifications?|affiliations?|seats?|disqualify"

@@ -9,15 +9,15 @@ from django.test import Client
 from config.shared.admin.time_fields import LengthField
 from config.shared.database import database_now
 from contests import publishing
-from contests.access import Role
 from contests.models import Activity, ContestOptions, options_of
 from contests.schedule.kinds import KINDS
 from contests.standings.awards import Medals
+from contests.visibility.access import Role
 from judging import queue
 from judging.models import Rejudging
 from tests.factories import ParticipantFactory
-from tests.support.open_forms import OpenForm
-from tests.support.reading import words
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import words
 
 OVERVIEW = "/admin/contest/cup/"
 RESULTS = "/contests/cup/results"

@@ -8,7 +8,7 @@ from judging.models import Lane
 from runners.models import Pool, Runner
 from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, PoolFactory, RoundFactory
-from tests.support.reading import told, words
+from tests.support.pages.reading import told, words
 
 pytestmark = pytest.mark.django_db
 ACTIVITIES, ROUNDS, ASSIGNMENTS = "/admin/contests/activity/", "/admin/contests/round/", "/admin/contests/assignment/"

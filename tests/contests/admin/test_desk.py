@@ -19,10 +19,10 @@ from contests.pools import routing
 from judging.models import Problem, PromiseState, Submission, VerificationItem
 from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, StaffFactory, Work, logged_in
-from tests.support.ledger import damage
-from tests.support.levels import first_in_gate
-from tests.support.reading import OTHER_DAY, elements, links, words
-from tests.support.site import with_statements
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs.ledger import damage
+from tests.support.pages.reading import OTHER_DAY, elements, links, words
+from tests.support.pages.site import with_statements
 
 pytestmark = pytest.mark.django_db
 DESK = "/admin/contest/finals/"

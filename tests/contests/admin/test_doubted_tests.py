@@ -6,13 +6,13 @@ from uuid import uuid4
 import pytest
 
 from config.shared.database import database_now
-from contests.access import Role
 from contests.admin.overview.doubted_tests import MOST_TRIES, doubt_about
+from contests.visibility.access import Role
 from judging import queue
 from judging.models import Attachment
 from tests import factories
-from tests.support.levels import first_in_gate
-from tests.support.reading import texts, words
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import texts, words
 
 OVERVIEW = "/admin/contest/cup/"
 QUESTION = "Is the test right?"

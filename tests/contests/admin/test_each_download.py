@@ -3,7 +3,7 @@
 from contests.admin.submissions.downloads import READ_SOURCE, older_than
 from judging.models import Attachment, Submission
 from tests.factories import StaffFactory, logged_in
-from tests.support.site import files_apart, judged_with
+from tests.support.pages.site import files_apart, judged_with
 
 __all__ = ["files_apart"]
 

@@ -6,7 +6,7 @@ from contests.models import Participant, Round
 from contests.schedule.prepare import ONLY_PART
 from judging import queue, rejudging
 from judging.rejudging import Wanted
-from tests.support.reading import attributes, elements, texts, words
+from tests.support.pages.reading import attributes, elements, texts, words
 
 
 def dialog(contest, name):

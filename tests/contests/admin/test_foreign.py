@@ -13,11 +13,11 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 from judging.models import Installation, Toolchain
 from tests import factories
 from tests.factories import OperatorFactory, PoolFactory
-from tests.support.doors import NAMES
-from tests.support.houses import OWNED, ROLES, said
-from tests.support.levels import first_in_gate
-from tests.support.routes import bulk_action_names, filled, jury_routes_of, parameters_of, routes_below
-from tests.support.webhooks import some_message
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.doors import NAMES
+from tests.support.pages.routes import bulk_action_names, filled, jury_routes_of, parameters_of, routes_below
+from tests.support.scenes.houses import OWNED, ROLES, said
+from tests.support.services.webhooks import some_message
 
 pytestmark = pytest.mark.django_db
 BODY = {"reason": "because", "mode": "ordinary", "password": "secret", "priority": "0", "post": "yes", "repeats": "1"}

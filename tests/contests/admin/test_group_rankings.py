@@ -9,7 +9,7 @@ from openpyxl import load_workbook
 from contests.models import Activity, Participant
 from contests.submissions import rulings
 from tests import factories
-from tests.support.reading import attributes, texts
+from tests.support.pages.reading import attributes, texts
 
 DESK = "/admin/contest/cup/"
 YEAR_9 = "?group=Year+9+%26+%C3%A9"

@@ -10,10 +10,10 @@ from django.utils import timezone
 
 from contests.models import Activity, Clarification, Round
 from tests.factories import StaffFactory, logged_in
-from tests.support.houses import OWNED
-from tests.support.levels import first_in_gate
-from tests.support.reading import texts, told, words
-from tests.support.routes import filled, parameters_of, routes_below, walk
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import texts, told, words
+from tests.support.pages.routes import filled, parameters_of, routes_below, walk
+from tests.support.scenes.houses import OWNED
 
 pytestmark = pytest.mark.django_db
 

@@ -19,8 +19,8 @@ from judging.models import Job, Rejudging
 from judging.queue import Report
 from tests import factories
 from tests.factories import ActivityFactory
-from tests.support.levels import first_in_gate
-from tests.support.reading import links, told, words
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import links, told, words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 JOBS = "/admin/judging/job/"

@@ -13,7 +13,7 @@ from contests.schedule.store import change_times
 from judging.errors import NotFound
 from tests import factories
 from tests.factories import ActivityFactory, RoundFactory
-from tests.support.reading import OTHER_DAY, links, told, words
+from tests.support.pages.reading import OTHER_DAY, links, told, words
 
 pytestmark = pytest.mark.django_db
 HOUR, MINUTE = timedelta(hours=1), timedelta(minutes=1)

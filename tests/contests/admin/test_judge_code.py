@@ -21,13 +21,13 @@ from judging.rules.run_output import Iteration
 from runners.models import Runner
 from runners.registration import describe
 from tests import factories
-from tests.support.channel import outcome_of, serving
-from tests.support.dialogs import filled
-from tests.support.own_runner import OwnRunner
-from tests.support.patience import until
-from tests.support.protocol import Api
-from tests.support.queue import OPERATOR
-from tests.support.reading import words
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import outcome_of, serving
+from tests.support.jobs.protocol import Api
+from tests.support.jobs.queue import OPERATOR
+from tests.support.pages.dialogs import filled
+from tests.support.pages.reading import words
+from tests.support.runner.own_runner import OwnRunner
 
 OVERVIEW = "/admin/contest/cup/"
 REJUDGE = f"{OVERVIEW}rejudge/?problem=A"

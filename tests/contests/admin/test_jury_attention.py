@@ -4,17 +4,17 @@ import re
 
 import pytest
 
-from contests.access import Role
+from contests.features.onsite import printing
 from contests.models import Participant
-from contests.onsite import printing
+from contests.visibility.access import Role
 from judging import queue
 from judging.models import Job
 from judging.queue import Report
 from runners.models import Runner
 from tests import factories
 from tests.factories import ParticipantFactory
-from tests.support.levels import first_in_gate
-from tests.support.reading import elements, words
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import elements, words
 
 OVERVIEW = "/admin/contest/cup/"
 

@@ -10,19 +10,19 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
-from contests.access import Role
 from contests.models import Activity, Clarification, Participant
 from contests.pools.routing import assign
 from contests.registry import CONTEST_MENU
+from contests.visibility.access import Role
 from judging import queue
 from judging.models import Problem, Rejudging, RejudgingItem
 from judging.models.counting import counting_attempt
 from runners.models import Runner
 from tests import factories
 from tests.factories import ActivityFactory, StaffFactory, logged_in
-from tests.support.levels import first_in_gate
-from tests.support.reading import attributes, elements, links, texts, words
-from tests.support.site import judged_with
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import attributes, elements, links, texts, words
+from tests.support.pages.site import judged_with
 
 LIST = "/admin/contest/cup/submissions/"
 
@@ -133,7 +133,7 @@ def test_one_submission_is_rejudged_without_those_of_a_team_whose_name_has_its_n
 
 
 def test_older_submissions_follow_one_that_was_judged_or_deleted_meanwhile(cup, jury, monkeypatch):
-    monkeypatch.setattr("contests.visibility.PAGE", 1)
+    monkeypatch.setattr("contests.visibility.lookups.PAGE", 1)
     monkeypatch.setattr("contests.admin.submissions.list_view.PAGE", 1)
     older, newer = cup.sent(cup.ravens), cup.sent(cup.otters)
     (address,) = links(jury.get(f"{LIST}?kind=open"), "Older")

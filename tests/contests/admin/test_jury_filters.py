@@ -2,12 +2,12 @@
 
 import pytest
 
-from contests.access import Role
-from contests.clarifications import questions as clarifications
+from contests.features.clarifications import questions as clarifications
 from contests.models import Clarification, Participant
+from contests.visibility.access import Role
 from judging.models import LeaseToken, RejudgingItem
 from tests import factories
-from tests.support.reading import links, texts, words
+from tests.support.pages.reading import links, texts, words
 
 QUESTIONS, SUBMISSIONS = "/admin/contest/cup/clarifications/", "/admin/contest/cup/submissions/"
 

@@ -3,13 +3,13 @@
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from contests.access import Role
 from contests.demo.packages import package
 from contests.models import Assignment
+from contests.visibility.access import Role
 from judging import queue
 from judging.models import ProblemVersion
 from judging.queue.exclude import exclude
-from tests.support.reading import links, told, words
+from tests.support.pages.reading import links, told, words
 
 PAGE = "/admin/contest/cup/problems/A/"
 

@@ -4,12 +4,12 @@ import random
 
 import pytest
 
-from contests.access import Role
 from contests.admin.submissions.program import program_of
+from contests.visibility.access import Role
 from judging.files.source_text import is_binary, legible
-from tests.support.dropping import archive
-from tests.support.ledger import damage
-from tests.support.reading import elements, links, words
+from tests.support.jobs.ledger import damage
+from tests.support.pages.reading import elements, links, words
+from tests.support.problems.dropping import archive
 
 
 @pytest.fixture

@@ -5,13 +5,13 @@ from datetime import timedelta
 import pytest
 
 from config.shared.database import database_now
-from contests.access import Role, is_frozen
 from contests.models import Activity, ContestOptions, Interruption, PersonalTime, Round
+from contests.visibility.access import Role, is_frozen
 from tests.contests.changes.scene import dialog, typed
 from tests.factories import RoundFactory
-from tests.support.levels import first_in_gate
-from tests.support.open_forms import OpenForm
-from tests.support.reading import links, told
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import links, told
 
 MINUTE, HOUR = timedelta(minutes=1), timedelta(hours=1)
 

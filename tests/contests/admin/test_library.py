@@ -14,8 +14,8 @@ from judging.models import AuditResult, Problem, ProblemVersion, StoredFile, Ver
 from runners.agent.packages.zip_reader import is_archive
 from tests import factories
 from tests.factories import LaneFactory
-from tests.support.open_forms import OpenForm
-from tests.support.reading import told, words
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import told, words
 
 pytestmark = pytest.mark.django_db
 

@@ -8,16 +8,16 @@ from django.contrib.auth.models import User
 from django.test import Client
 
 from config.shared.database import database_now
-from contests.access import Role
 from contests.accounts.login_addresses import logins_in
 from contests.accounts.ownership import set_owner
 from contests.models.logins import LoginAddress
 from contests.submissions.erase import erase_participant
+from contests.visibility.access import Role
 from judging import queue
 from judging.models import Installation
 from tests.factories import OperatorFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
-from tests.support.classes import as_class
-from tests.support.reading import texts, words
+from tests.support.pages.reading import texts, words
+from tests.support.scenes.classes import as_class
 
 PAGE = "/admin/contest/cup/teams/addresses/"
 PASSWORD = "a-long-password"

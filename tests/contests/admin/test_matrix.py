@@ -28,10 +28,10 @@ from tests.factories import (
     StaffFactory,
     logged_in,
 )
-from tests.support.doors import NAMES
-from tests.support.reading import words
-from tests.support.routes import bulk_action_names, jury_routes, jury_routes_of
-from tests.support.webhooks import some_message
+from tests.support.pages.doors import NAMES
+from tests.support.pages.reading import words
+from tests.support.pages.routes import bulk_action_names, jury_routes, jury_routes_of
+from tests.support.services.webhooks import some_message
 
 pytestmark = pytest.mark.django_db
 ROLES = {"A": "administrator", "C": "contest operator", "J": "judge", "O": "observer"}

@@ -2,7 +2,7 @@
 
 from contests.models import TeamProfile
 from tests.factories import ParticipantFactory
-from tests.support.reading import words
+from tests.support.pages.reading import words
 
 
 def test_the_dialog_and_the_slip_name_the_pupil_s_other_places_within_the_limit(houses):

@@ -7,7 +7,7 @@ from contests.models import Assignment, Clarification
 from judging import queue, rejudging
 from judging.models import Rejudging
 from tests import factories
-from tests.support.reading import elements, links, texts, words
+from tests.support.pages.reading import elements, links, texts, words
 
 CONTEST = "/admin/contest/cup/"
 BUTTONS = ".az-acts [role=button]"

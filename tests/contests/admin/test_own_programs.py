@@ -6,10 +6,10 @@ from contests.models import Assignment
 from contests.problems import trials
 from judging import queue
 from tests import factories
-from tests.support.dropping import drop, problem
-from tests.support.levels import first_in_gate
-from tests.support.reading import attributes, texts, words
-from tests.support.statements import image
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import attributes, texts, words
+from tests.support.problems.dropping import drop, problem
+from tests.support.problems.statements import image
 
 PAGE = "/admin/contest/cup/problems/"
 OAK = problem("Oak") | {"problem.pdf": image("PDF")}

@@ -16,7 +16,7 @@ from contests.pools import routing
 from judging import queue
 from tests import factories
 from tests.factories import RoundFactory
-from tests.support.reading import words
+from tests.support.pages.reading import words
 
 pytestmark = pytest.mark.django_db
 

@@ -9,7 +9,7 @@ from judging.models import Job, Submission
 from runners.models import Runner
 from tests.benchmarks.population import populate
 from tests.factories import UserFactory, logged_in
-from tests.support.plans import pages_read, truncate_tables
+from tests.support.jobs.plans import pages_read, truncate_tables
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -7,17 +7,17 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
 from config.shared.database import database_now
-from contests.access import Role, Window
 from contests.models import Activity
 from contests.models.comments import LineComment
 from contests.pools.routing import assign
 from contests.schedule.part_changes import SavePart
 from contests.schedule.store import change_times
 from contests.standings.late import LatePenalty
+from contests.visibility.access import Role, Window
 from tests import factories
 from tests.factories import OperatorFactory, ParticipantFactory, RoundFactory, StaffFactory, logged_in
-from tests.support.classes import as_class
-from tests.support.reading import attributes, texts, words
+from tests.support.pages.reading import attributes, texts, words
+from tests.support.scenes.classes import as_class
 
 PAGE = "/admin/contest/cup/progress/"
 CELLS = ".az-progress-cell a:not(.az-progress-empty)"

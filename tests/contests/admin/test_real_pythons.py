@@ -6,17 +6,17 @@ from contextlib import closing
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from contests.access import Role
 from contests.models import Assignment
 from contests.problems.evidence import MEASURING
 from contests.problems.packages import time_limit
+from contests.visibility.access import Role
 from judging import queue
 from judging.models import Job, Verification, VerificationState
 from tests import factories
-from tests.support.channel import serving
-from tests.support.dropping import drop, problem
-from tests.support.own_runner import OwnRunner
-from tests.support.tried_problems import NEW_FORMAT, REST
+from tests.support.jobs.channel import serving
+from tests.support.problems.dropping import drop, problem
+from tests.support.problems.tried_problems import NEW_FORMAT, REST
+from tests.support.runner.own_runner import OwnRunner
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.skipif(not shutil.which("pypy3"), reason="needs PyPy")]
 LOOPING = "n = sum(map(int, input().split()))\nfor i in range(80_000_000 if n == 9 else 0): n ^= i & 1\nprint(n)"

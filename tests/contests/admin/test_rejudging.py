@@ -9,8 +9,8 @@ from judging import queue
 from judging.models import Job, Rejudging
 from judging.queue import Report
 from tests import factories
-from tests.support.levels import first_in_gate
-from tests.support.reading import attributes, texts, told, words
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import attributes, texts, told, words
 
 pytestmark = pytest.mark.django_db
 LISTED = "/admin/judging/submission/rejudge-listed/"
@@ -230,7 +230,7 @@ def test_a_rejudging_s_page_asks_no_more_of_many_than_of_few(client, box):
 
 
 def test_submissions_of_a_participant_are_found_by_name(client, box):
-    from tests.support import scene
+    from tests.support.scenes import scene
 
     activity, assignments = scene._contest()
     scene._send(scene._participant(activity, "Ada"), assignments[0])

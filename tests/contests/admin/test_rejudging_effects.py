@@ -10,7 +10,7 @@ from contests.submissions import rejudging_effects as effects
 from judging import queue, rejudging
 from judging.models import Rejudging
 from judging.rejudging.compare import Standing
-from tests.support.site import files_apart
+from tests.support.pages.site import files_apart
 
 __all__ = ["files_apart"]
 

@@ -8,8 +8,8 @@ from django.urls import reverse
 
 from tests import factories
 from tests.factories import StaffFactory, logged_in
-from tests.support.levels import first_in_gate
-from tests.support.reading import words
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import words
 
 pytestmark = pytest.mark.django_db
 

@@ -14,7 +14,7 @@ from judging.models import Lane
 from runners.models import Pool, Runner, reserved_loans
 from tests import factories
 from tests.factories import ActivityFactory, PoolFactory, RoundFactory
-from tests.support.reading import told, words
+from tests.support.pages.reading import told, words
 
 pytestmark = pytest.mark.django_db
 

@@ -2,17 +2,17 @@
 
 from config.shared.database import database_now
 from contests import publishing
-from contests.access import EVERYTHING, Role
 from contests.models import Activity, ManualVerdict, Publication
 from contests.scoreboard.board import board_of
 from contests.standings import Scoring
 from contests.submissions.erase import erase_participant
+from contests.visibility.access import EVERYTHING, Role
 from judging import queue
 from judging.models import LedgerRecord
-from tests.support.checker import checked, forged, publish
-from tests.support.contests import program
-from tests.support.ledger import equal
-from tests.support.reading import texts, words
+from tests.support.jobs.ledger import equal
+from tests.support.pages.reading import texts, words
+from tests.support.scenes.checker import checked, forged, publish
+from tests.support.scenes.contests import program
 
 DESK = "/admin/contest/cup/"
 API = "/api/v1/activities/cup/"

@@ -11,20 +11,20 @@ from django.db import OperationalError, transaction
 from django.urls import reverse
 
 from config.shared.atomic import after_commit
-from contests.access import Role
 from contests.api.activities import ActivityViewSet
-from contests.clarifications import questions
+from contests.features.clarifications import questions
 from contests.importing.api import teams as teams_api
 from contests.models import Activity, Clarification, Participant
+from contests.visibility.access import Role
 from judging.admin import sent_once
 from judging.models import Submission
 from tests.factories import ProblemFactory, UserFactory, logged_in
-from tests.support.contests import multipart
-from tests.support.locks import in_own_session
-from tests.support.open_forms import OpenForm, form_with, posted, values_in
-from tests.support.reading import elements, words
-from tests.support.tokens import post, program_of
-from tests.support.twice import send_again
+from tests.support.apis.tokens import post, program_of
+from tests.support.jobs.locks import in_own_session
+from tests.support.pages.open_forms import OpenForm, form_with, posted, values_in
+from tests.support.pages.reading import elements, words
+from tests.support.pages.twice import send_again
+from tests.support.scenes.contests import multipart
 
 ANNOUNCE = "/admin/contests/clarification/announce/"
 

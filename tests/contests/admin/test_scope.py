@@ -15,9 +15,9 @@ from contests.pools import reservation
 from judging.models import Job, Problem, Rejudging
 from tests import factories
 from tests.factories import OperatorFactory, ParticipantFactory, StaffFactory, logged_in
-from tests.support.houses import OWNED, ROLES, route
-from tests.support.levels import first_in_gate
-from tests.support.reading import told, words
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import told, words
+from tests.support.scenes.houses import OWNED, ROLES, route
 
 pytestmark = pytest.mark.django_db
 SHARED = ["runners.Runner", "runners.Pool", "judging.LedgerRecord", "judging.Installation", "auth.User", "auth.Group", "contests.Operator"]

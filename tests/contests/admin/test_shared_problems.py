@@ -13,8 +13,8 @@ from contests.pools import routing
 from contests.schedule import practice
 from judging.models import present_version
 from tests import factories
-from tests.support.dropping import archive, drop, problem
-from tests.support.reading import words
+from tests.support.pages.reading import words
+from tests.support.problems.dropping import archive, drop, problem
 
 pytestmark = pytest.mark.django_db
 

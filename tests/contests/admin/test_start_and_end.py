@@ -7,8 +7,8 @@ import pytest
 from config.shared.database import database_now
 from contests.schedule import practice
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory
-from tests.support.levels import first_in_gate
-from tests.support.reading import words
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import words
 
 pytestmark = pytest.mark.django_db
 HOUR, MINUTE = timedelta(hours=1), timedelta(minutes=1)

@@ -15,7 +15,7 @@ from contests.admin.submissions.download_zip import NOT_ALL, safe_name
 from judging import queue
 from judging.models import Attachment, Job, StoredFile, Submission
 from tests import factories
-from tests.support.reading import texts, told, words
+from tests.support.pages.reading import texts, told, words
 
 pytestmark = pytest.mark.django_db
 SUBMISSIONS = "/admin/judging/submission/"

@@ -7,19 +7,19 @@ from django.utils import timezone
 
 from config.shared.admin.confirmation import PASSWORD_GIVEN_AT
 from config.shared.database import database_now
-from contests.access import EVERYTHING, Role, is_frozen
 from contests.models import Activity, Assignment, Clarification, ContestOptions, PersonalTime, Round
 from contests.pools.routing import assign
 from contests.schedule.store import start_window
 from contests.scoreboard.board import board_of
+from contests.visibility.access import EVERYTHING, Role, is_frozen
 from judging.ledger.audit import audit
 from judging.queue.exclude import exclude, include
 from tests import factories
 from tests.factories import ActivityFactory, RoundFactory
-from tests.support.contest_api import Tool
-from tests.support.dialogs import filled
-from tests.support.levels import first_in_gate
-from tests.support.reading import attributes, links, texts, told, words
+from tests.support.apis.contest_api import Tool
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.dialogs import filled
+from tests.support.pages.reading import attributes, links, texts, told, words
 
 MINUTE, HOUR, WEEK = timedelta(minutes=1), timedelta(hours=1), timedelta(weeks=1)
 UNSAVED = "Nothing is saved yet."

@@ -18,8 +18,8 @@ from judging.queue import Report
 from runners.agent.rules.verdicts import Verdict
 from runners.models import Runner
 from tests import factories
-from tests.support.dropping import drop, problem
-from tests.support.reading import elements, links, words
+from tests.support.pages.reading import elements, links, words
+from tests.support.problems.dropping import drop, problem
 
 pytestmark = pytest.mark.django_db
 PAGE = "/admin/contest/cup/problems/"

@@ -10,9 +10,9 @@ from judging import queue, verification
 from judging.models import VerificationItem
 from runners.models import Runner
 from tests import factories
-from tests.support.dropping import drop, problem
-from tests.support.foreign_problems import dmoj
-from tests.support.levels import first_in_gate
+from tests.support.harness.levels import first_in_gate
+from tests.support.problems.dropping import drop, problem
+from tests.support.problems.foreign_problems import dmoj
 
 OAK = problem("Oak") | {".timelimit": "2"}
 SOLUTION = "submissions/accepted/sum.py"

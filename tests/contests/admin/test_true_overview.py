@@ -8,9 +8,9 @@ from contests.standings import Scoring
 from judging import queue, rejudging
 from judging.models import Rejudging
 from tests import factories
-from tests.support.dialogs import filled
-from tests.support.dropping import drop, problem
-from tests.support.reading import elements, texts, words
+from tests.support.pages.dialogs import filled
+from tests.support.pages.reading import elements, texts, words
+from tests.support.problems.dropping import drop, problem
 
 OVERVIEW = "/admin/contest/cup/"
 

@@ -16,10 +16,10 @@ from judging import queue, rejudging
 from judging.models import Job, Lane, Problem, Rejudging, Submission, Verification, present_version
 from judging.rejudging import Wanted
 from tests.factories import LaneFactory, ParticipantFactory, logged_in
-from tests.support.doors import unpacked
-from tests.support.houses import OWNED
-from tests.support.reading import words
-from tests.support.routes import filled, routes_below, walk
+from tests.support.pages.doors import unpacked
+from tests.support.pages.reading import words
+from tests.support.pages.routes import filled, routes_below, walk
+from tests.support.scenes.houses import OWNED
 
 MARKED = re.compile(r"theirs (?:cup|heat|sum|pupil|school|question|verdict|tests|end|results|secret)|192\.0\.2\.77")
 

@@ -18,12 +18,12 @@ from runners.agent.packages.features import FEATURES
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.models import Runner
 from tests import factories
-from tests.support.dropping import archive, drop, problem
-from tests.support.levels import first_in_gate
-from tests.support.queue import OPERATOR, report
-from tests.support.reading import elements, links, texts, words
-from tests.support.runs import ADD, connected
-from tests.support.standard_packages import full, standard
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs.queue import OPERATOR, report
+from tests.support.pages.reading import elements, links, texts, words
+from tests.support.problems.dropping import archive, drop, problem
+from tests.support.problems.standard_packages import full, standard
+from tests.support.scenes.runs import ADD, connected
 
 OVERVIEW, HEALTH, TEAM = "/admin/contest/school/", "/admin/health/", "/contests/school"
 NOT_READY = "Queued: the problem is not ready yet"

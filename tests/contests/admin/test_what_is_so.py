@@ -7,7 +7,6 @@ import pytest
 from django.urls import reverse
 
 from config.shared.database import database_now
-from contests.access import Role, is_frozen
 from contests.admin.overview import checklist
 from contests.models import Activity, ContestOptions, Participant, Publication, VersionOrigin
 from contests.publishing.site import results
@@ -16,12 +15,13 @@ from contests.schedule.store import change_times
 from contests.standings.late import Lateness
 from contests.standings.points import Problem
 from contests.submissions import evidence
+from contests.visibility.access import Role, is_frozen
 from judging import queue, rejudging
 from judging.models import LeaseToken, ProblemVersion, Rejudging
 from tests.factories import RoundFactory
-from tests.support.open_forms import OpenForm
-from tests.support.reading import elements, texts, words
-from tests.support.site import HOUR, judged_with
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import elements, texts, words
+from tests.support.pages.site import HOUR, judged_with
 
 MINUTE = timedelta(minutes=1)
 

@@ -11,8 +11,8 @@ from django.urls import reverse
 
 from contests.registry import CONTEST_MENU
 from tests.factories import PoolFactory
-from tests.support import scene as scenes
-from tests.support.reading import attributes, words
+from tests.support.pages.reading import attributes, words
+from tests.support.scenes import scene as scenes
 
 OLD_WORDS = re.compile(
     r"""(?xi)

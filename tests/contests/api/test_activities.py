@@ -9,7 +9,7 @@ from django.utils import timezone
 from contests.models import Activity, Participant, Round
 from contests.pools.routing import assign
 from tests.factories import ActivityFactory, RoundFactory, logged_in
-from tests.support.contests import API, account, at_once, operator_with
+from tests.support.scenes.contests import API, account, at_once, operator_with
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -21,11 +21,11 @@ from judging.models import Job, KeptAnswer, Problem, Rejudging, Submission, Tool
 from judging.models.answers import forget_old_answers
 from judging.transactions import one_transaction
 from tests.factories import ActivityFactory, ParticipantFactory, UserFactory
-from tests.support.contests import multipart
-from tests.support.judging import packed
-from tests.support.meeting import in_threads
-from tests.support.runs import ADD, SUM, Lesson
-from tests.support.tokens import post, program_of, showing
+from tests.support.apis.tokens import post, program_of, showing
+from tests.support.jobs.meeting import in_threads
+from tests.support.runner.judging import packed
+from tests.support.scenes.contests import multipart
+from tests.support.scenes.runs import ADD, SUM, Lesson
 
 pytestmark = pytest.mark.django_db(transaction=True)
 AT_ONCE = 20

@@ -15,8 +15,8 @@ from config.wsgi import application
 from contests.models import Participant
 from judging import rejudging
 from judging.models import Rejudging, Submission
-from tests.support.conformance import ids_of_their_own
-from tests.support.contests import account, send
+from tests.support.apis.conformance import ids_of_their_own
+from tests.support.scenes.contests import account, send
 
 pytest_plugins = ["schemathesis.pytest.plugin"]
 pytestmark = ids_of_their_own

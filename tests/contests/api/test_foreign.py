@@ -20,12 +20,12 @@ from judging.models import Toolchain
 from judging.notify import Poll
 from tests import factories
 from tests.factories import UserFactory, logged_in
-from tests.support import houses
-from tests.support.contests import program
-from tests.support.houses import ROLES, House
-from tests.support.levels import first_in_gate
-from tests.support.routes import routes_below
-from tests.support.webhooks import some_message
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.routes import routes_below
+from tests.support.scenes import houses
+from tests.support.scenes.contests import program
+from tests.support.scenes.houses import ROLES, House
+from tests.support.services.webhooks import some_message
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -177,7 +177,7 @@ OF_MACHINES = {
     "api/v1/runner/files/<str:file>",
     "api/v1/runner/packages/<str:file>",
     "api/v1/runner/toolchains/<slug:sha256>",
-    # In tests/contests/opinions/test_asking.py.
+    # In tests/contests/features/opinions/test_asking.py.
     "api/v1/runner/opinions/<str:result>/files/<str:file>",
     "api/v1/runner/opinions/<str:result>/report",
     "v2/<str:problem>/manifests/<reference:reference>",
@@ -190,7 +190,7 @@ CALLERS = [*ROLES, "nobody", "visitor", "pupil"]
 
 
 def test_every_address_with_an_id_in_it_is_tested_here():
-    # No session opens the Contest API: tests/contests/contest_api/test_reading.py asks it with the logins of another contest.
+    # No session opens the Contest API: tests/contests/features/contest_api/test_reading.py asks it with the logins of another contest.
     # The links of a password's reset and of an invitation are themselves secrets. The manual belongs to no organization.
     elsewhere = ("admin/", "api/ccs/", "api/contests/", "account/reset/", "invitation/", "manual/")
     with_id = {place for place in routes_below("") if "<" in place and not place.startswith(elsewhere)}

@@ -3,7 +3,7 @@
 import pytest
 
 from contests.api.multipart import Part, Unreadable, boundary_of, parts
-from tests.support.contests import multipart
+from tests.support.scenes.contests import multipart
 
 pytestmark = pytest.mark.quick
 

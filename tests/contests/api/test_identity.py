@@ -12,7 +12,7 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 from django_structlog.signals import bind_extra_request_metadata
 
 from tests.factories import logged_in
-from tests.support.contests import API, PASSWORD, account
+from tests.support.scenes.contests import API, PASSWORD, account
 
 LOGIN = f"{API}/identity/login?useSessionCookies=true"
 pytestmark = pytest.mark.django_db(transaction=True)

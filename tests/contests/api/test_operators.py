@@ -13,8 +13,8 @@ from judging.queue import Report
 from runners.models import Runner
 from tests import factories
 from tests.factories import logged_in
-from tests.support.contests import API, account, operator_with, program, send
-from tests.support.levels import first_in_gate
+from tests.support.harness.levels import first_in_gate
+from tests.support.scenes.contests import API, account, operator_with, program, send
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -11,7 +11,7 @@ from judging.models import Lane, ProblemVersion, StoredFile
 from runners.models import Runner
 from tests import factories
 from tests.factories import ProblemVersionFactory
-from tests.support.protocol import Api, refused
+from tests.support.jobs.protocol import Api, refused
 
 pytestmark = pytest.mark.quick
 

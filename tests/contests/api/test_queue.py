@@ -14,9 +14,9 @@ from judging.queue import Report
 from runners.models import Pool, Runner, RunnerState
 from tests import factories
 from tests.factories import OperatorFactory, ParticipantFactory, RunnerFactory, StaffFactory, UserFactory
-from tests.support.contests import program, send
-from tests.support.levels import first_in_gate
-from tests.support.tokens import post, program_of
+from tests.support.apis.tokens import post, program_of
+from tests.support.harness.levels import first_in_gate
+from tests.support.scenes.contests import program, send
 
 
 @pytest.fixture

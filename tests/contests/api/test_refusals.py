@@ -7,7 +7,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 
 from tests.factories import ActivityFactory, UserFactory
-from tests.support.tokens import post, program_of
+from tests.support.apis.tokens import post, program_of
 
 TEAMS = "activities/cup/teams"
 

@@ -8,7 +8,7 @@ from config.shared.turns import take_turn
 from contests.schedule import prepare
 from contests.submissions.erase import erase_participant, reset_rehearsal
 from tests import factories
-from tests.support.tokens import program_of
+from tests.support.apis.tokens import program_of
 
 pytestmark = pytest.mark.django_db
 BY = {"by": "system", "reason": "Asked"}

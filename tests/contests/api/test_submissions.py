@@ -10,7 +10,7 @@ from django.core.files.storage import default_storage
 from django.test import Client
 from django.utils import timezone
 
-from config.server.transfers import NotAccepted
+from config.operations.server.transfers import NotAccepted
 from contests.models import Activity, Assignment, Round
 from contests.pools.routing import assign
 from judging import files, queue
@@ -22,9 +22,9 @@ from runners.agent.rules.language_table import languages
 from runners.keys import new_id
 from tests import factories
 from tests.factories import ActivityFactory, ProblemVersionFactory, RoundFactory, UserFactory, logged_in
-from tests.support.contests import API, PYTHON, account, at_once, multipart, operator_with, participant, program, send
-from tests.support.levels import first_in_gate
-from tests.support.site import judged_with
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.site import judged_with
+from tests.support.scenes.contests import API, PYTHON, account, at_once, multipart, operator_with, participant, program, send
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -508,7 +508,7 @@ def test_a_steward_without_the_permission_sees_nobodys(contest, student):
 
 
 def test_a_long_list_comes_in_pages(contest, student, monkeypatch):
-    monkeypatch.setattr("contests.visibility.PAGE", 2)
+    monkeypatch.setattr("contests.visibility.lookups.PAGE", 2)
     monkeypatch.setattr("contests.api.submissions.PAGE", 2)
     sent = [send(student, contest)["id"] for _ in range(3)]
 

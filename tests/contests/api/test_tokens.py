@@ -11,7 +11,7 @@ from django.test import Client, RequestFactory
 from django_otp.oath import totp
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-from config.server.clients import client_of
+from config.operations.server.clients import client_of
 from config.shared.database import database_now
 from contests.models.logins import LoginAddress
 from judging.admin.actors import actors
@@ -19,9 +19,9 @@ from judging.api.throttling import TokenThrottle
 from judging.api.tokens import MOST_VALID
 from judging.models import ApiToken, LedgerRecord
 from tests.factories import ActivityFactory, OperatorFactory, ParticipantFactory, StaffFactory, logged_in
-from tests.support.contests import PASSWORD, account, send
-from tests.support.reading import texts, words
-from tests.support.tokens import post, program_of, showing
+from tests.support.apis.tokens import post, program_of, showing
+from tests.support.pages.reading import texts, words
+from tests.support.scenes.contests import PASSWORD, account, send
 
 PAGE = "/account/tokens"
 ME = "/api/v1/identity/me"

@@ -7,7 +7,6 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from config.shared.database import database_now
-from contests.access import Feedback
 from contests.importing import participant_import
 from contests.models import Activity, Assignment, ContestOptions, Participant
 from contests.pools.routing import assign, configure
@@ -17,6 +16,7 @@ from contests.schedule import prepare
 from contests.submissions.erase import erase_participant, reset_rehearsal
 from contests.submissions.rejudge_outdated import rejudge_outdated
 from contests.submissions.rulings import set_verdict
+from contests.visibility.access import Feedback
 from judging import queue, rejudging
 from judging.models import KeptAnswer, LedgerRecord, Rejudging, Submission, Verification
 from judging.queue import Report
@@ -24,14 +24,14 @@ from judging.queue.background.rejudgings import work_off
 from judging.queue.exclude import exclude
 from tests import factories
 from tests.factories import StaffFactory, UserFactory, logged_in
-from tests.support.contests import multipart
-from tests.support.dropping import archive, problem
-from tests.support.ledger import damage
-from tests.support.levels import first_in_gate
-from tests.support.meeting import in_threads
-from tests.support.reading import texts
-from tests.support.tasks import run_tasks
-from tests.support.tokens import post, program_of
+from tests.support.apis.tokens import post, program_of
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.tasks import run_tasks
+from tests.support.jobs.ledger import damage
+from tests.support.jobs.meeting import in_threads
+from tests.support.pages.reading import texts
+from tests.support.problems.dropping import archive, problem
+from tests.support.scenes.contests import multipart
 
 COURSE = "activities/course"
 ADDRESS = f"/api/v1/{COURSE}"

@@ -2,11 +2,11 @@ import io
 
 import pytest
 
-from contests.access import Role
 from contests.models import Assignment
 from contests.problems import packages
+from contests.visibility.access import Role
 from tests.contests.changes.scene import echo_package
-from tests.support.classes import as_class
+from tests.support.scenes.classes import as_class
 
 
 @pytest.fixture

@@ -3,13 +3,13 @@
 from datetime import timedelta
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING
 from contests.models import Activity, Assignment, Round
 from contests.scoreboard.board import board_of
+from contests.visibility.access import EVERYTHING
 from judging import queue
 from judging.queue import Report
 from tests import factories
-from tests.support.zip_files import zip_file
+from tests.support.problems.zip_files import zip_file
 
 SETTINGS = "/admin/contest/cup/settings/"
 HOUR = timedelta(hours=1)

@@ -3,18 +3,18 @@
 import pytest
 
 from config.shared.database import database_now
-from contests.access import Role
 from contests.changes.sentences import Wording
-from contests.gradebook.grades import give_grade
+from contests.features.gradebook.grades import give_grade
 from contests.models import Assignment, ContestOptions, PersonalTime, Round
+from contests.visibility.access import Role
 from judging import queue
 from judging.models import Job, Lane, Rejudging
 from tests import factories
 from tests.contests.changes.scene import HOUR, SETTINGS, dialog, judged, problem, week
-from tests.support.levels import first_in_gate
-from tests.support.open_forms import OpenForm
-from tests.support.reading import texts, words
-from tests.support.writing import Form
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import texts, words
+from tests.support.problems.writing import Form
 
 pytestmark = pytest.mark.django_db(transaction=True)
 EDIT = "/admin/contest/cup/problems/A/edit"

@@ -3,14 +3,14 @@
 import pytest
 
 from config.shared.database import database_now
-from contests.access import Role
 from contests.models import Activity, ContestOptions, PersonalTime, Round
 from contests.submissions.submit import takes_submissions
+from contests.visibility.access import Role
 from tests.contests.changes.scene import HOUR, dialog, judged, problem, typed, week
-from tests.support.levels import first_in_gate
-from tests.support.open_forms import OpenForm
-from tests.support.reading import attributes, told, words
-from tests.support.writing import Form
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import attributes, told, words
+from tests.support.problems.writing import Form
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -13,12 +13,12 @@ from contests.submissions.erase import erase_participant
 from judging.models import Job, LedgerRecord
 from tests.contests.changes.scene import HOUR, SETTINGS, dialog, echo_package, judged, points_of, problem, typed, week
 from tests.factories import RoundFactory
-from tests.support.contests import operator_with
-from tests.support.levels import first_in_gate
-from tests.support.open_forms import OpenForm
-from tests.support.reading import attributes, texts, told
-from tests.support.tasks import run_tasks
-from tests.support.writing import Form
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import attributes, texts, told
+from tests.support.problems.writing import Form
+from tests.support.scenes.contests import operator_with
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

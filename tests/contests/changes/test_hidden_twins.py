@@ -9,26 +9,26 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
 from config.shared.database import database_now
-from contests.access import Role
 from contests.accounts import personal_codes
-from contests.clarifications import questions as clarifications
+from contests.features.clarifications import questions as clarifications
+from contests.features.practice.copies import enter
 from contests.models import Activity, AllowedTwin, Assignment, Colleague, ContestOptions, Participant, Round, WindowLength
 from contests.pools.routing import assign
-from contests.practice.copies import enter
 from contests.problems import packages, sharing
 from contests.schedule import prepare
 from contests.schedule.store import start_window
 from contests.submissions.erase import remove_team
+from contests.visibility.access import Role
 from judging.models import Installation
 from judging.transactions import one_transaction
 from tests import factories
 from tests.contests.changes.scene import HOUR, dialog, echo_package
-from tests.support.checker import publish
-from tests.support.doors import first_events, site_addresses, unpacked
-from tests.support.open_forms import OpenForm
-from tests.support.reading import words
-from tests.support.shared_pages import shared
-from tests.support.tokens import program_of
+from tests.support.apis.tokens import program_of
+from tests.support.pages.doors import first_events, site_addresses, unpacked
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import words
+from tests.support.pages.shared_pages import shared
+from tests.support.scenes.checker import publish
 
 pytestmark = pytest.mark.django_db(transaction=True)
 TITLE = "Echo"

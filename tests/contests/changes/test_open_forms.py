@@ -7,7 +7,7 @@ from config.shared.database import database_now
 from contests.models import Activity, ContestOptions, Participant
 from tests.contests.changes.scene import HOUR, SETTINGS, dialog, judged, problem, typed, week
 from tests.factories import StaffFactory
-from tests.support.open_forms import OpenForm, posted
+from tests.support.pages.open_forms import OpenForm, posted
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

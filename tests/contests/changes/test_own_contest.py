@@ -8,20 +8,20 @@ import pytest
 from django.urls import reverse
 
 from config.shared.database import database_now
+from contests.features.practice.copies import enter
 from contests.models import Activity, AllowedTwin, Colleague, ContestOptions, ManualGrade, Round
 from contests.pools.routing import assign
-from contests.practice.copies import enter
 from contests.situations import missed
 from contests.situations.settled import Cause, settlement_of
 from judging.alerts.current import current_alerts
 from tests import factories
 from tests.contests.changes.scene import HOUR, dialog, echo_package, judged, problem
-from tests.support.checker import publish
-from tests.support.dropping import drop_from_page
-from tests.support.open_forms import OpenForm
-from tests.support.parts import give_extra_time
-from tests.support.reading import words
-from tests.support.tasks import run_tasks
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import words
+from tests.support.problems.dropping import drop_from_page
+from tests.support.scenes.checker import publish
+from tests.support.scenes.parts import give_extra_time
 
 pytestmark = pytest.mark.django_db(transaction=True)
 PAGE = "/contests/cup/problems/A"

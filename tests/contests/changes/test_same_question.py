@@ -17,13 +17,13 @@ from contests.models.contests import LatePeriod
 from judging.models import Job, present_version
 from tests import factories
 from tests.contests.changes.scene import HOUR, SETTINGS, dialog, echo_package, judged, points_of, problem, typed, week
-from tests.support.dropping import archive, drop_from_page
-from tests.support.open_forms import OpenForm, form_with, values_in
-from tests.support.reading import attributes, words
-from tests.support.tasks import run_tasks
-from tests.support.tokens import program_of
-from tests.support.unit_test_drops import RIGHT, TESTS
-from tests.support.writing import Form
+from tests.support.apis.tokens import program_of
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.open_forms import OpenForm, form_with, values_in
+from tests.support.pages.reading import attributes, words
+from tests.support.problems.dropping import archive, drop_from_page
+from tests.support.problems.unit_test_drops import RIGHT, TESTS
+from tests.support.problems.writing import Form
 
 pytestmark = pytest.mark.django_db(transaction=True)
 API = "/api/v1/activities/cup"

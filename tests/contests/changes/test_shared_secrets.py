@@ -13,9 +13,9 @@ from contests.problems import packages, sharing
 from judging.transactions import one_transaction
 from tests import factories
 from tests.contests.changes.scene import HOUR, SETTINGS, dialog, echo_package, judged, problem
-from tests.support.levels import first_in_gate
-from tests.support.open_forms import OpenForm
-from tests.support.reading import words
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 VERDICTS = "can get verdicts and each secret test's result for problem"

@@ -1,4 +1,4 @@
-"""The programs of the demo leave nothing behind: config/standalone/processes.py and programs.py."""
+"""The programs of the demo leave nothing behind: config/operations/standalone/processes.py and programs.py."""
 
 import os
 import signal
@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 
-from config.standalone import processes
-from config.standalone.local_runner import refusal_of
-from config.standalone.processes import Child, Died
-from config.standalone.waiting import is_free
+from config.operations.standalone import processes
+from config.operations.standalone.local_runner import refusal_of
+from config.operations.standalone.processes import Child, Died
+from config.operations.standalone.waiting import is_free
 from contests.demo.programs import NAMES, Programs, alone_in, free_port
 from runners.agent.client.identity import load_identity
 
@@ -104,7 +104,7 @@ def test_a_demo_that_is_killed_takes_its_programs_along(tmp_path):
     code = f"""
 import os, pathlib, sys, time
 os.environ |= {{"ASSIZE_TESTING": "1", "DJANGO_SETTINGS_MODULE": "config.settings"}}
-from config.standalone.processes import Child
+from config.operations.standalone.processes import Child
 started = Child("It", [sys.executable, "-c", {SLEEP!r}], log=pathlib.Path({str(tmp_path / "log")!r}), env={{}})
 print(started._process.pid, flush=True)
 time.sleep(60)

@@ -9,7 +9,7 @@ from django.db import connection
 from django.test import Client
 from psycopg.conninfo import make_conninfo
 
-from config import folders, launch
+from config.launcher import folders, launch
 from config.shared.accounts import demo_passwords
 from contests.demo import lakes, seed
 from judging.models import StoredFile

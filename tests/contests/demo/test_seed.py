@@ -16,7 +16,7 @@ from judging import files
 from judging.models import Job, Lane, Problem, ProblemVersion, StoredFile, Submission
 from runners.agent.rules.yaml_documents import parse_yaml
 from tests.factories import ActivityFactory, logged_in
-from tests.support.contests import account, program
+from tests.support.scenes.contests import account, program
 
 API = "/api/v1"
 

@@ -7,8 +7,8 @@ import pytest
 
 from contests.demo import seed
 from contests.demo.api_client import Caller
-from tests.support import needs
-from tests.support.patience import until
+from tests.support.harness import needs
+from tests.support.harness.patience import until
 from tests.system.tutorials.terminal import PATIENCE_SECONDS, new_terminal
 
 pytestmark = [pytest.mark.timeout(3 * PATIENCE_SECONDS), pytest.mark.exhaustive]

@@ -15,21 +15,21 @@ from django.db import DatabaseError, connection
 from django.test import Client
 
 from config.shared.database import database_now
-from contests.access import Feedback
 from contests.accounts.reset_mail import send_links
-from contests.clarifications import questions as clarifications
-from contests.comments import changes
+from contests.features.clarifications import questions as clarifications
+from contests.features.comments import changes
+from contests.features.onsite import printing
 from contests.lines import Place
 from contests.models import Activity, ContestOptions, Operator, Participant, Publication, TeamProfile
 from contests.models.external_ids import GroupProfile
 from contests.models.logins import LoginAddress
-from contests.onsite import printing
 from contests.problems.statements.upkeep import prepare_statements
 from contests.publishing.proof import reports_of
 from contests.standings import Scoring
 from contests.standings.__main__ import main as check
 from contests.submissions import rulings
 from contests.submissions.erase import erase_participant, finish_erasing, reset_rehearsal
+from contests.visibility.access import Feedback
 from judging import queue
 from judging.files import open_file
 from judging.models import LedgerRecord, Result, StoredFile, Submission, SubmissionFile, Ticket
@@ -38,14 +38,14 @@ from judging.rules.states import RecordType
 from judging.transactions import one_transaction
 from tests import factories
 from tests.factories import OrganizationFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
-from tests.support import marks
-from tests.support.checker import checked, publish
-from tests.support.contest_api import Tool
-from tests.support.contests import PASSWORD
-from tests.support.ledger import damage, diverged, equal, role_of_application
-from tests.support.operating import run, store_in
-from tests.support.reading import words
-from tests.support.runs import ADD, connected
+from tests.support.apis.contest_api import Tool
+from tests.support.jobs import marks
+from tests.support.jobs.ledger import damage, diverged, equal, role_of_application
+from tests.support.pages.reading import words
+from tests.support.scenes.checker import checked, publish
+from tests.support.scenes.contests import PASSWORD
+from tests.support.scenes.runs import ADD, connected
+from tests.support.servers.operating import run, store_in
 
 BY = {"by": "user:1", "reason": "Asked for it."}
 SWORN = {"reason": "Asked for it.", "password": PASSWORD}

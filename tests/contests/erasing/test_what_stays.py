@@ -5,15 +5,15 @@ from django.contrib.admin.models import LogEntry
 from django.contrib.messages import get_messages
 from django.urls import reverse
 
-from contests.access import Role
-from contests.clarifications import questions
+from contests.features.clarifications import questions
 from contests.models import Clarification, Participant
+from contests.visibility.access import Role
 from judging.files.blobs import blob_name
 from judging.models import SubmissionFile
 from tests.factories import UserFactory, logged_in
-from tests.support.bucket import serving_bucket
-from tests.support.open_forms import OpenForm
-from tests.support.reading import words
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import words
+from tests.support.services.bucket import serving_bucket
 
 
 @pytest.fixture

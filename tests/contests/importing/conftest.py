@@ -4,8 +4,8 @@ import os
 
 import pytest
 
-from tests.support import needs
-from tests.support.converted_problems import Runner
+from tests.support.harness import needs
+from tests.support.problems.converted_problems import Runner
 
 
 @pytest.fixture(scope="session")

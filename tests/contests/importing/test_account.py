@@ -13,9 +13,9 @@ from contests.problems.review import _rated
 from runners.agent.errors import Invalid
 from runners.agent.packages.formats import KINDS, type_of
 from runners.agent.rules.findings import finding_of
-from tests.support.foreign_problems import ADD, PDF, cms, converted, dmoj_tests, domjudge, pairs, polygon, tps, write_files
-from tests.support.other_systems import boca, fps, hydro, sinol, uoj
-from tests.support.recipes import CMS, RIME, TPS
+from tests.support.problems.foreign_problems import ADD, PDF, cms, converted, dmoj_tests, domjudge, pairs, polygon, tps, write_files
+from tests.support.problems.other_systems import boca, fps, hydro, sinol, uoj
+from tests.support.problems.recipes import CMS, RIME, TPS
 
 THEMIS = '<ExamInformation Name="sum" UseStdIn="true" UseStdOut="true" TimeLimit="1" MemoryLimit="256"/>'
 ICPC = {"problem.yaml": "name: Sum\nlimits: {time_limit: 1}\n"} | pairs("data/secret/{}.in", "data/secret/{}.ans")

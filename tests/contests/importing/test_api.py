@@ -13,11 +13,11 @@ from judging.models import LedgerRecord, Submission
 from judging.queue import Report
 from tests import factories
 from tests.factories import OperatorFactory, RoundFactory, StaffFactory, UserFactory
-from tests.support.contests import multipart
-from tests.support.dropping import archive, problem
-from tests.support.site import files_apart
-from tests.support.tasks import run_tasks
-from tests.support.tokens import post, program_of
+from tests.support.apis.tokens import post, program_of
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.site import files_apart
+from tests.support.problems.dropping import archive, problem
+from tests.support.scenes.contests import multipart
 
 __all__ = ["files_apart"]
 COURSE = "activities/course"

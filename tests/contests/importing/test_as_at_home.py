@@ -5,17 +5,17 @@ import re
 
 import pytest
 
-from contests.writing.tests_reader import read_tests
-from contests.writing.tests_writer import write_tests
+from contests.features.writing.tests_reader import read_tests
+from contests.features.writing.tests_writer import write_tests
 from runners.agent.errors import Invalid
 from runners.agent.packages.examples import promised_by
 from runners.agent.packages.features import BLANK_LINES, EVAL_MACRO, LINE_BREAKS, LINE_RULES, OUTPUT_FILE, OWN_HEADERS
 from runners.agent.packages.icpc.generating_plan import read_plan
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.programs.compiler_flags import flags_for
-from tests.support.converted_problems import generate, result
-from tests.support.foreign_problems import ADD, SMALL_ONLY, cms, converted, pairs, tps
-from tests.support.recipes import CMS, ECHO, RIME, TPS
+from tests.support.problems.converted_problems import generate, result
+from tests.support.problems.foreign_problems import ADD, SMALL_ONLY, cms, converted, pairs, tps
+from tests.support.problems.recipes import CMS, ECHO, RIME, TPS
 
 pytestmark = pytest.mark.quick
 

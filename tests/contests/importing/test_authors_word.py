@@ -13,15 +13,15 @@ from contests.importing.problems.finding import Search
 from contests.models import Assignment
 from contests.scoreboard.worth import problems_of
 from tests.factories import ActivityFactory
-from tests.support.converted_problems import result
-from tests.support.dropping import archive, drop, problem, under
-from tests.support.foreign_problems import ADD, TESTS, cms, converted, dmoj_tests, pairs, polygon
-from tests.support.operators import client
-from tests.support.other_systems import fps, sinol
-from tests.support.reading import attributes, words
-from tests.support.repositories import themis
-from tests.support.tasks import run_tasks
-from tests.support.unit_test_drops import HEAD, PLAIN, RIGHT, dropped
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.reading import attributes, words
+from tests.support.problems.converted_problems import result
+from tests.support.problems.dropping import archive, drop, problem, under
+from tests.support.problems.foreign_problems import ADD, TESTS, cms, converted, dmoj_tests, pairs, polygon
+from tests.support.problems.other_systems import fps, sinol
+from tests.support.problems.repositories import themis
+from tests.support.problems.unit_test_drops import HEAD, PLAIN, RIGHT, dropped
+from tests.support.scenes.operators import client
 
 __all__ = ["client", "dropped"]
 

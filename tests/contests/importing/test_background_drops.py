@@ -23,12 +23,12 @@ from contests.tasks.status import backlogs
 from judging.files import blob_name, collect_unattached
 from judging.models import ProblemVersion, StoredFile
 from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
-from tests.support.dropping import archive, confirm, drop, drop_from_page, problem, under
-from tests.support.foreign_problems import pairs, write_files
-from tests.support.levels import first_in_gate
-from tests.support.operators import client
-from tests.support.reading import attributes, elements, links, texts, words
-from tests.support.tasks import attempt_task, run_tasks, waiting_tasks
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.tasks import attempt_task, run_tasks, waiting_tasks
+from tests.support.pages.reading import attributes, elements, links, texts, words
+from tests.support.problems.dropping import archive, confirm, drop, drop_from_page, problem, under
+from tests.support.problems.foreign_problems import pairs, write_files
+from tests.support.scenes.operators import client
 
 __all__ = ["client"]
 

@@ -14,10 +14,10 @@ from runners.agent.packages.expected import CHECKER_TRIAL
 from runners.agent.rules.details import log
 from runners.agent.rules.verdicts import Verdict
 from tests import factories
-from tests.support.dropping import drop
-from tests.support.foreign_problems import cms, converted, tps
-from tests.support.reading import words
-from tests.support.written_problems import our_runner
+from tests.support.pages.reading import words
+from tests.support.problems.dropping import drop
+from tests.support.problems.foreign_problems import cms, converted, tps
+from tests.support.problems.written_problems import our_runner
 
 pytestmark = pytest.mark.quick
 

@@ -6,7 +6,6 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from config.shared.database import database_now
-from contests.access import Role, Window
 from contests.importing.contest_copy import CONTEST_SETTINGS, OPTIONS
 from contests.importing.copying import PROBLEM_SETTINGS
 from contests.models import Activity, Assignment, ContestOptions, Reservation, Round
@@ -15,13 +14,14 @@ from contests.schedule.clock_changes import Interrupt
 from contests.schedule.part_changes import SavePart
 from contests.schedule.store import change_times, schedule_of
 from contests.standings.late import LatePenalty
+from contests.visibility.access import Role, Window
 from tests import factories
 from tests.factories import ActivityFactory, OperatorFactory, ParticipantFactory, RoundFactory, StaffFactory, logged_in
-from tests.support.classes import as_class
-from tests.support.dialogs import filled
-from tests.support.operators import client
-from tests.support.parts import save_part
-from tests.support.reading import words
+from tests.support.pages.dialogs import filled
+from tests.support.pages.reading import words
+from tests.support.scenes.classes import as_class
+from tests.support.scenes.operators import client
+from tests.support.scenes.parts import save_part
 
 __all__ = ["client"]
 

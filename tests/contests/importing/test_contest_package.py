@@ -20,8 +20,8 @@ from contests.problems import packages as problem_packages
 from judging.models import Problem, StoredFile
 from tests import factories
 from tests.factories import ActivityFactory, UserFactory
-from tests.support.operators import client
-from tests.support.reading import attributes, words
+from tests.support.pages.reading import attributes, words
+from tests.support.scenes.operators import client
 
 __all__ = ["client"]
 

@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from tests.support.converted_problems import cell, result
-from tests.support.foreign_problems import ADD, SMALL_ONLY, cms, converted, dmoj, dmoj_tests, polygon, tps
+from tests.support.problems.converted_problems import cell, result
+from tests.support.problems.foreign_problems import ADD, SMALL_ONLY, cms, converted, dmoj, dmoj_tests, polygon, tps
 
 pytestmark = pytest.mark.sandbox
 

@@ -5,8 +5,8 @@ import json
 import pytest
 
 from runners.agent.programs.compilation import main_class
-from tests.support.converted_problems import result
-from tests.support.foreign_problems import ADD, cms, converted, dmoj, tps
+from tests.support.problems.converted_problems import result
+from tests.support.problems.foreign_problems import ADD, cms, converted, dmoj, tps
 
 pytestmark = pytest.mark.sandbox
 

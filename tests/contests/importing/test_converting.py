@@ -8,7 +8,7 @@ from contests.importing.formats import Format, convert, format_of, run_conversio
 from runners.agent.errors import Invalid
 from runners.agent.packages.examples import promised_by
 from runners.agent.packages.icpc.package import read_package
-from tests.support.foreign_problems import (
+from tests.support.problems.foreign_problems import (
     ADD,
     PDF,
     TESTS,
@@ -22,7 +22,7 @@ from tests.support.foreign_problems import (
     tps,
     write_files,
 )
-from tests.support.judging import CMS_CHECKER
+from tests.support.runner.judging import CMS_CHECKER
 
 pytestmark = pytest.mark.quick
 

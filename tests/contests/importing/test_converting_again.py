@@ -26,14 +26,14 @@ from judging.errors import StorageUnavailable
 from judging.files.blobs import open_file
 from judging.models import Lane, Problem, present_version
 from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, logged_in
-from tests.support.contests import API, program
-from tests.support.dropping import archive, drop, prepare_one, problem
-from tests.support.foreign_problems import cms, dmoj, dmoj_tests
-from tests.support.levels import first_in_gate
-from tests.support.other_systems import fps, hydro
-from tests.support.reading import attributes, words
-from tests.support.tasks import run_tasks
-from tests.support.writing import Form
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.reading import attributes, words
+from tests.support.problems.dropping import archive, drop, prepare_one, problem
+from tests.support.problems.foreign_problems import cms, dmoj, dmoj_tests
+from tests.support.problems.other_systems import fps, hydro
+from tests.support.problems.writing import Form
+from tests.support.scenes.contests import API, program
 
 pytestmark = pytest.mark.django_db
 

@@ -8,8 +8,8 @@ from contests.models.teams import CodeState
 from contests.pools import routing
 from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, UserFactory
-from tests.support.operators import client
-from tests.support.reading import told
+from tests.support.pages.reading import told
+from tests.support.scenes.operators import client
 
 __all__ = ["client"]
 

@@ -4,8 +4,8 @@ import pytest
 
 from contests.importing.formats.documents import holds_only_statement, is_only_statement
 from contests.problems.wrong_programs.answers import weaknesses_of_outputs
-from tests.support.dropping import under
-from tests.support.foreign_problems import converted, pairs, pdf_of_pages, pdf_saying
+from tests.support.problems.dropping import under
+from tests.support.problems.foreign_problems import converted, pairs, pdf_of_pages, pdf_saying
 
 pytestmark = pytest.mark.quick
 

@@ -15,9 +15,9 @@ from contests.importing.formats.unit_tests.layout import HIDDEN_TESTS, Hidden
 from contests.importing.problems.finding import Search
 from contests.importing.problems.unit_tests import write_layout
 from runners.agent.packages.icpc.package import read_package
-from tests.support.dropping import archive
-from tests.support.foreign_problems import write_files
-from tests.support.unit_test_drops import confirmed_rows
+from tests.support.problems.dropping import archive
+from tests.support.problems.foreign_problems import write_files
+from tests.support.problems.unit_test_drops import confirmed_rows
 
 RIGHT = "def double(n):\n    return 2 * n\n"
 WRONG = "def double(n):\n    return 4\n"

@@ -15,12 +15,12 @@ from django.utils import timezone
 from contests.models import Activity, Assignment
 from judging.models import ProblemVersion
 from tests.factories import ActivityFactory, StaffFactory, logged_in
-from tests.support.dropping import archive, drop, problem, under
-from tests.support.foreign_problems import cms, dmoj, pairs, polygon, tps, write_files
-from tests.support.levels import first_in_gate
-from tests.support.operators import client
-from tests.support.reading import attributes, elements, words
-from tests.support.statements import image
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import attributes, elements, words
+from tests.support.problems.dropping import archive, drop, problem, under
+from tests.support.problems.foreign_problems import cms, dmoj, pairs, polygon, tps, write_files
+from tests.support.problems.statements import image
+from tests.support.scenes.operators import client
 
 __all__ = ["client"]
 

@@ -14,8 +14,8 @@ from contests.importing.formats.cms_rules import PIPES
 from contests.importing.formats.source import Source, Unconvertible
 from contests.importing.formats.writer import write
 from runners.agent.packages.icpc.package import read_package
-from tests.support.foreign_problems import ADD, NEAR, PDF, cms, dmoj, dmoj_tests, pairs, polygon, tps, write_files
-from tests.support.other_systems import boca, boca_limits, fps, hydro, hydro_subtasks, sinol, uoj
+from tests.support.problems.foreign_problems import ADD, NEAR, PDF, cms, dmoj, dmoj_tests, pairs, polygon, tps, write_files
+from tests.support.problems.other_systems import boca, boca_limits, fps, hydro, hydro_subtasks, sinol, uoj
 
 pytestmark = pytest.mark.quick
 

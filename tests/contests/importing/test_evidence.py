@@ -6,10 +6,10 @@ from contests.importing.formats.own_packages import account_for_package, add_loo
 from contests.importing.problems.folders import copy_without_links
 from contests.importing.problems.unpacking import ECHO_SCRIPT, Usage
 from runners.agent.packages.icpc.package import read_package
-from tests.support.converted_problems import result
-from tests.support.dropping import under
-from tests.support.foreign_problems import ADD, cms, converted, pairs, polygon, tps, write_files
-from tests.support.recipes import RIME
+from tests.support.problems.converted_problems import result
+from tests.support.problems.dropping import under
+from tests.support.problems.foreign_problems import ADD, cms, converted, pairs, polygon, tps, write_files
+from tests.support.problems.recipes import RIME
 
 pytestmark = pytest.mark.quick
 

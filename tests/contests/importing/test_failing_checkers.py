@@ -6,9 +6,9 @@ from runners.agent.engines.table import ENGINES
 from runners.agent.errors import InfrastructureFailure, Invalid
 from runners.agent.packages import icpc, standard_io
 from runners.agent.packages.standard_io.package import read_package
-from tests.support.converted_problems import result
-from tests.support.foreign_problems import ADD, NEAR, SMALL_ONLY, cms, converted, polygon, write_files
-from tests.support.other_systems import boca, fps, hydro, uoj
+from tests.support.problems.converted_problems import result
+from tests.support.problems.foreign_problems import ADD, NEAR, SMALL_ONLY, cms, converted, polygon, write_files
+from tests.support.problems.other_systems import boca, fps, hydro, uoj
 
 pytestmark = pytest.mark.sandbox
 

@@ -6,15 +6,15 @@ from uuid import uuid4
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from contests.access import Feedback
 from contests.importing.formats import convert
+from contests.visibility.access import Feedback
 from judging.models import Job
-from tests.support.dropping import archive, drop_from_page
-from tests.support.foreign_problems import write_files
-from tests.support.reading import words
-from tests.support.tasks import run_tasks
-from tests.support.tokens import program_of
-from tests.support.unit_test_class import PROBLEMS, course  # noqa: F401
+from tests.support.apis.tokens import program_of
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.reading import words
+from tests.support.problems.dropping import archive, drop_from_page
+from tests.support.problems.foreign_problems import write_files
+from tests.support.problems.unit_test_class import PROBLEMS, course  # noqa: F401
 
 pytestmark = pytest.mark.sandbox
 

@@ -26,14 +26,14 @@ from judging import queue
 from judging.models import ProblemVersion, VerificationItem
 from judging.queue import Report
 from tests import factories
-from tests.support import queue as verbs
-from tests.support.dropping import drop, problem, under
-from tests.support.foreign_problems import ADD, converted, pairs, tps
-from tests.support.levels import first_in_gate
-from tests.support.operators import client
-from tests.support.reading import elements, words
-from tests.support.writing import Form
-from tests.support.written_problems import files
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs import queue as verbs
+from tests.support.pages.reading import elements, words
+from tests.support.problems.dropping import drop, problem, under
+from tests.support.problems.foreign_problems import ADD, converted, pairs, tps
+from tests.support.problems.writing import Form
+from tests.support.problems.written_problems import files
+from tests.support.scenes.operators import client
 
 __all__ = ["client"]
 

@@ -24,13 +24,13 @@ from judging.queue import Report
 from runners.agent.packages.icpc.generating_plan import GENERATED as VERDICT
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from tests import factories
-from tests.support.dialogs import filled
-from tests.support.dropping import archive, drop, prepare_one, under
-from tests.support.ledger import equal
-from tests.support.queue import holder, report, token_of
-from tests.support.reading import elements, words
-from tests.support.standard_packages import GENERATED, full, standard
-from tests.support.tasks import run_tasks
+from tests.support.harness.tasks import run_tasks
+from tests.support.jobs.ledger import equal
+from tests.support.jobs.queue import holder, report, token_of
+from tests.support.pages.dialogs import filled
+from tests.support.pages.reading import elements, words
+from tests.support.problems.dropping import archive, drop, prepare_one, under
+from tests.support.problems.standard_packages import GENERATED, full, standard
 
 pytestmark = pytest.mark.django_db(transaction=True)
 PAGE = "/admin/contest/cup/problems/"

@@ -15,10 +15,11 @@ from runners.agent.packages.icpc.generating_plan import PLAN_FILE
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.sandbox.memfd import Blob
 from runners.agent.worker.send_report import Courier
-from tests.support import converted_problems, needs
-from tests.support.dropping import archive
-from tests.support.foreign_problems import ADD, converted
-from tests.support.standard_packages import GENERATED, full, standard
+from tests.support.harness import needs
+from tests.support.problems import converted_problems
+from tests.support.problems.dropping import archive
+from tests.support.problems.foreign_problems import ADD, converted
+from tests.support.problems.standard_packages import GENERATED, full, standard
 
 pytestmark = pytest.mark.quick
 

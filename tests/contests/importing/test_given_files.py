@@ -6,8 +6,8 @@ import sys
 import pytest
 
 from contests.importing.problems.unit_tests import write_layout
-from tests.support.dropping import under
-from tests.support.unit_test_drops import (
+from tests.support.problems.dropping import under
+from tests.support.problems.unit_test_drops import (
     ADD,
     PLAIN,
     RIGHT,
@@ -19,7 +19,7 @@ from tests.support.unit_test_drops import (
     failures,
     readings,
 )
-from tests.support.unit_test_drops import dropped as dropped  # noqa: PLC0414 - a fixture
+from tests.support.problems.unit_test_drops import dropped as dropped  # noqa: PLC0414 - a fixture
 
 SOLVED = PLAIN | {"twice.py": RIGHT}
 READS = {"test_twice.py": TESTS + "    assert open('rates.txt').read()"}

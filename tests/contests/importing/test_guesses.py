@@ -16,14 +16,14 @@ from contests.problems.starter_code import starter_code
 from judging import queue
 from judging.models import present_version
 from tests import factories
-from tests.support.dropping import drop
-from tests.support.foreign_problems import ADD, cms, pairs
-from tests.support.held_problems import added, box, cup, dialog, jury, tried  # noqa: F401
-from tests.support.levels import first_in_gate
-from tests.support.reading import words
-from tests.support.tasks import run_tasks
-from tests.support.unit_test_class import course  # noqa: F401
-from tests.support.writing import Form
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.reading import words
+from tests.support.problems.dropping import drop
+from tests.support.problems.foreign_problems import ADD, cms, pairs
+from tests.support.problems.held_problems import added, box, cup, dialog, jury, tried  # noqa: F401
+from tests.support.problems.unit_test_class import course  # noqa: F401
+from tests.support.problems.writing import Form
 
 # ruff: noqa: F811
 

@@ -8,7 +8,7 @@ from django.contrib.auth.models import User
 from django.core.management import CommandError, call_command
 from django.test import Client
 
-from contests.visibility import organization_of
+from contests.visibility.lookups import organization_of
 
 pytestmark = pytest.mark.quick
 

@@ -9,8 +9,8 @@ from contests.models import Assignment
 from contests.schedule.kinds import KINDS
 from judging.models import present_version
 from tests.factories import ActivityFactory
-from tests.support.browser import LAPTOP, PHONE
-from tests.support.dropping import archive, finish_import, problem, under
+from tests.support.pages.browser import LAPTOP, PHONE
+from tests.support.problems.dropping import archive, finish_import, problem, under
 from tests.system.browser.asking import told
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]

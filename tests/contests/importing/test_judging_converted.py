@@ -9,8 +9,8 @@ import pytest
 from runners.agent.engines import rude_programs
 from runners.agent.engines.verify import verify
 from runners.agent.sandbox import BoxSettings
-from tests.support.foreign_problems import ADD, SMALL_ONLY, cms, converted, dmoj, domjudge, polygon, tps, write_files
-from tests.support.judging import CMS_CHECKER
+from tests.support.problems.foreign_problems import ADD, SMALL_ONLY, cms, converted, dmoj, domjudge, polygon, tps, write_files
+from tests.support.runner.judging import CMS_CHECKER
 
 pytestmark = pytest.mark.sandbox
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.support.converted_problems import result
-from tests.support.foreign_problems import ADD, SMALL_ONLY, converted, pairs
-from tests.support.other_systems import boca, fps, hydro, hydro_subtasks, sinol, uoj
+from tests.support.problems.converted_problems import result
+from tests.support.problems.foreign_problems import ADD, SMALL_ONLY, converted, pairs
+from tests.support.problems.other_systems import boca, fps, hydro, hydro_subtasks, sinol, uoj
 
 pytestmark = pytest.mark.sandbox
 

@@ -5,17 +5,17 @@ import re
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from config.launch import PROJECT
-from contests.access import Feedback
+from config.launcher.launch import PROJECT
 from contests.admin.problems.rows import rows_of
+from contests.features.runs.runnable import runnable
 from contests.models import DropCandidate
-from contests.runs.runnable import runnable
+from contests.visibility.access import Feedback
 from judging.models import Job
 from judging.periodic.run import sweep
-from tests.support.dropping import archive, confirm, drop_from_page
-from tests.support.reading import attributes, words
-from tests.support.tasks import run_tasks
-from tests.support.unit_test_class import PROBLEMS, course  # noqa: F401
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.reading import attributes, words
+from tests.support.problems.dropping import archive, confirm, drop_from_page
+from tests.support.problems.unit_test_class import PROBLEMS, course  # noqa: F401
 
 # ruff: noqa: F811
 

@@ -10,12 +10,12 @@ from runners.agent.engines.icpc.compare import compare_lines, validate
 from runners.agent.packages.icpc.package import default_flags, read_package
 from runners.agent.rules.findings import finding_of
 from runners.agent.sandbox.memfd import Blob
-from tests.support.converted_problems import cell, result
-from tests.support.dropping import problem
-from tests.support.foreign_problems import ADD, cms, converted, dmoj, dmoj_tests, pairs, polygon, tps, write_files
-from tests.support.judging import CMS_CHECKER
-from tests.support.other_systems import boca, fps, hydro, sinol, uoj
-from tests.support.repositories import themis
+from tests.support.problems.converted_problems import cell, result
+from tests.support.problems.dropping import problem
+from tests.support.problems.foreign_problems import ADD, cms, converted, dmoj, dmoj_tests, pairs, polygon, tps, write_files
+from tests.support.problems.other_systems import boca, fps, hydro, sinol, uoj
+from tests.support.problems.repositories import themis
+from tests.support.runner.judging import CMS_CHECKER
 
 pytestmark = pytest.mark.quick
 

@@ -6,9 +6,9 @@ import pytest
 
 from contests.importing.formats import Format, format_of
 from runners.agent.errors import Invalid
-from tests.support.foreign_problems import PDF, converted, pairs, write_files
-from tests.support.other_systems import boca, hydro, hydro_subtasks, sinol, uoj
-from tests.support.repositories import numbered, rime, themis
+from tests.support.problems.foreign_problems import PDF, converted, pairs, write_files
+from tests.support.problems.other_systems import boca, hydro, hydro_subtasks, sinol, uoj
+from tests.support.problems.repositories import numbered, rime, themis
 
 PLAIN = pairs("{}.in", "{}.out")
 LIKE_SINOL = pairs("in/sum{}.in", "out/sum{}.out") | {"prog/sum.cpp": ""}

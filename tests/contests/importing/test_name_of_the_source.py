@@ -8,7 +8,7 @@ from contests.importing.formats.unit_tests.layout import LAYOUT_FILE
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.rules.findings import finding_of
 from runners.agent.rules.language_table import language_of
-from tests.support.foreign_problems import cms, converted, write_files
+from tests.support.problems.foreign_problems import cms, converted, write_files
 
 pytestmark = pytest.mark.quick
 

@@ -9,8 +9,8 @@ from contests.importing.formats.fps_files import is_fps, split
 from runners.agent.errors import Invalid
 from runners.agent.packages.features import LIMIT_FACTORS
 from runners.agent.rules.language_table import language_of
-from tests.support.foreign_problems import ADD, PDF, TESTS, cms, converted, pairs, write_files
-from tests.support.other_systems import boca, boca_limits, fps, fps_file, fps_item, hydro, hydro_subtasks, sinol, uoj
+from tests.support.problems.foreign_problems import ADD, PDF, TESTS, cms, converted, pairs, write_files
+from tests.support.problems.other_systems import boca, boca_limits, fps, fps_file, fps_item, hydro, hydro_subtasks, sinol, uoj
 
 PLAIN = pairs("{}.in", "{}.out")
 SYSTEMS = {Format.HYDRO: hydro(), Format.SINOL: sinol(), Format.BOCA: boca(), Format.UOJ: uoj(), Format.FPS: fps()}

@@ -8,9 +8,8 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING, Feedback, Window
-from contests.contest_api.snapshot import snapshot_of
 from contests.errors import PackageRefused
+from contests.features.contest_api.snapshot import snapshot_of
 from contests.importing.contest_rules import read_rules
 from contests.importing.own_settings import EXPORTED, settings_of
 from contests.models import Activity, Assignment, ContestOptions, Round
@@ -20,14 +19,15 @@ from contests.schedule.part_changes import MoveProblem, SavePart
 from contests.schedule.store import change_times, schedule_of
 from contests.scoreboard.board import board_of
 from contests.standings.late import LatePenalty
+from contests.visibility.access import EVERYTHING, Feedback, Window
 from judging.models import Job, Problem
 from runners.keys import new_id
 from tests.factories import ActivityFactory, logged_in
-from tests.support.dropping import archive, problem
-from tests.support.own_types import Course
-from tests.support.reading import words
-from tests.support.tasks import run_tasks
-from tests.support.unit_test_class import course
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.reading import words
+from tests.support.problems.dropping import archive, problem
+from tests.support.problems.own_types import Course
+from tests.support.problems.unit_test_class import course
 
 __all__ = ["course"]
 

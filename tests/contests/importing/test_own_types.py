@@ -17,11 +17,11 @@ from judging.models import Problem, present_version
 from runners.agent import PRODUCT, VERSION
 from runners.models import Runner
 from tests import factories
-from tests.support.own_types import API, GOLF, Course
-from tests.support.reading import attributes, elements, words
-from tests.support.tasks import run_tasks
-from tests.support.tokens import post
-from tests.support.zip_files import entry, zip_file
+from tests.support.apis.tokens import post
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.reading import attributes, elements, words
+from tests.support.problems.own_types import API, GOLF, Course
+from tests.support.problems.zip_files import entry, zip_file
 
 
 @pytest.fixture

@@ -14,8 +14,8 @@ from contests.importing.problems.own_limits import add_stated_limits
 from contests.importing.problems.preparing import copy_of, prepare
 from contests.importing.problems.unpacking import Usage
 from runners.agent.packages.icpc.package import read_package
-from tests.support.dropping import archive, under
-from tests.support.foreign_problems import (
+from tests.support.problems.dropping import archive, under
+from tests.support.problems.foreign_problems import (
     cms,
     converted,
     pdf_of_pages,
@@ -23,7 +23,7 @@ from tests.support.foreign_problems import (
     tps,
     write_files,
 )
-from tests.support.repositories import numbered, rime
+from tests.support.problems.repositories import numbered, rime
 
 SUM, MAX = numbered("sum"), numbered("max")
 STATEMENT = "Add.\n\n## Input\n\nTwo numbers.\n\n## Output\n\nTheir sum.\n"

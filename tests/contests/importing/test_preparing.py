@@ -10,8 +10,8 @@ import pytest
 from contests.importing.problems import Search, prepare
 from judging.files import open_file
 from runners.agent.packages.zip_reader import Archive
-from tests.support.dropping import archive, problem, under
-from tests.support.foreign_problems import pairs, pdf_saying
+from tests.support.problems.dropping import archive, problem, under
+from tests.support.problems.foreign_problems import pairs, pdf_saying
 
 pytestmark = pytest.mark.django_db
 TEX = "problem_statement/problem.en.tex"

@@ -19,14 +19,14 @@ from runners.agent.packages.features import FEATURES, RECIPES
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.models import Runner
 from tests import factories
-from tests.support.dropping import archive, drop_from_page, problem, under
-from tests.support.foreign_problems import ADD, cms, pairs, polygon
-from tests.support.levels import first_in_gate
-from tests.support.other_systems import hydro, hydro_subtasks, sinol
-from tests.support.queue import report
-from tests.support.reading import attributes, texts, words
-from tests.support.tasks import run_tasks
-from tests.support.writing import fields_of
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.tasks import run_tasks
+from tests.support.jobs.queue import report
+from tests.support.pages.reading import attributes, texts, words
+from tests.support.problems.dropping import archive, drop_from_page, problem, under
+from tests.support.problems.foreign_problems import ADD, cms, pairs, polygon
+from tests.support.problems.other_systems import hydro, hydro_subtasks, sinol
+from tests.support.problems.writing import fields_of
 
 pytestmark = pytest.mark.django_db(transaction=True)
 PAGE = "/admin/contest/cup/problems/"

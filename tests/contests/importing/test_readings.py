@@ -11,10 +11,10 @@ from contests.errors import PackageRefused
 from contests.importing.problems import finding
 from contests.importing.problems.finding import Search
 from contests.importing.problems.summaries import Summary, summary_of
-from tests.support.dropping import archive, problem, under
-from tests.support.foreign_problems import polygon, write_files
-from tests.support.other_systems import hydro
-from tests.support.repositories import PDF, numbered, rime, themis
+from tests.support.problems.dropping import archive, problem, under
+from tests.support.problems.foreign_problems import polygon, write_files
+from tests.support.problems.other_systems import hydro
+from tests.support.problems.repositories import PDF, numbered, rime, themis
 
 SUM, MAX = numbered("sum"), numbered("max")
 SAMPLES = numbered("sum", count=1)

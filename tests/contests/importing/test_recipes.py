@@ -9,10 +9,10 @@ from runners.agent.errors import Invalid
 from runners.agent.packages.features import EVAL_MACRO, LINE_RULES, OUTPUT_FILE, RECIPES, TESTS_TO_GENERATE
 from runners.agent.packages.icpc.generating_plan import read_plan
 from runners.agent.packages.icpc.package import read_package
-from tests.support.converted_problems import generate, result
-from tests.support.dropping import archive
-from tests.support.foreign_problems import ADD, SMALL_ONLY, converted
-from tests.support.recipes import CMS, LISTED_TPS, RECIPES_OF, RIME, TPS
+from tests.support.problems.converted_problems import generate, result
+from tests.support.problems.dropping import archive
+from tests.support.problems.foreign_problems import ADD, SMALL_ONLY, converted
+from tests.support.problems.recipes import CMS, LISTED_TPS, RECIPES_OF, RIME, TPS
 
 
 def inputs_of(root):

@@ -11,8 +11,8 @@ from contests.errors import RosterMoved
 from contests.importing import participant_import
 from contests.models import Activity, Participant
 from tests.factories import ActivityFactory, ParticipantFactory, UserFactory
-from tests.support.operators import client
-from tests.support.reading import told, words
+from tests.support.pages.reading import told, words
+from tests.support.scenes.operators import client
 
 __all__ = ["client"]
 

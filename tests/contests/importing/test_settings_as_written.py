@@ -8,7 +8,7 @@ from runners.agent.packages.archive import unpack
 from runners.agent.packages.facts import facts_of_package
 from runners.agent.packages.icpc.constants import fill_in
 from runners.agent.packages.icpc.package import read_package
-from tests.support.dropping import archive, problem
+from tests.support.problems.dropping import archive, problem
 
 pytestmark = pytest.mark.quick
 

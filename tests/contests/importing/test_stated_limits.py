@@ -6,7 +6,7 @@ from contests.importing.formats import convert
 from contests.importing.problems.own_limits import add_stated_limits
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.rules.findings import finding_of
-from tests.support.foreign_problems import pairs, write_files
+from tests.support.problems.foreign_problems import pairs, write_files
 
 pytestmark = pytest.mark.quick
 

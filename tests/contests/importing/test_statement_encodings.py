@@ -10,8 +10,8 @@ from contests.problems import packages
 from contests.problems.statements.background import pages_of
 from contests.problems.statements.contents import extracted
 from judging.files.blobs import open_file
-from tests.support.dropping import archive, prepare_one, problem
-from tests.support.foreign_problems import cms
+from tests.support.problems.dropping import archive, prepare_one, problem
+from tests.support.problems.foreign_problems import cms
 
 pytestmark = pytest.mark.django_db
 

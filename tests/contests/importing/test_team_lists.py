@@ -10,8 +10,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 
 from contests.models import Participant
 from tests.factories import ActivityFactory, ParticipantFactory
-from tests.support.operators import client
-from tests.support.reading import elements, words
+from tests.support.pages.reading import elements, words
+from tests.support.scenes.operators import client
 
 __all__ = ["client"]
 

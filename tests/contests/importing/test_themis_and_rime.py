@@ -10,10 +10,10 @@ from contests.importing.problems.preparing import copy_of
 from contests.importing.problems.unpacking import Usage
 from runners.agent.errors import Invalid
 from runners.agent.packages.icpc.package import read_package
-from tests.support.converted_problems import Runner, result
-from tests.support.dropping import archive, under
-from tests.support.foreign_problems import converted
-from tests.support.repositories import GENERATOR, numbered, rime, themis
+from tests.support.problems.converted_problems import Runner, result
+from tests.support.problems.dropping import archive, under
+from tests.support.problems.foreign_problems import converted
+from tests.support.problems.repositories import GENERATOR, numbered, rime, themis
 
 pytestmark = pytest.mark.quick
 

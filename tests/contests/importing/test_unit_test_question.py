@@ -17,11 +17,11 @@ from contests.models import Assignment, Drop
 from contests.problems.doubts import review_of
 from judging.files.blobs import open_file
 from judging.models import present_version
-from tests.support.dropping import archive, confirm, drop_from_page, problem
-from tests.support.own_types import Course
-from tests.support.reading import attributes, words
-from tests.support.tasks import run_tasks
-from tests.support.unit_test_drops import (
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.reading import attributes, words
+from tests.support.problems.dropping import archive, confirm, drop_from_page, problem
+from tests.support.problems.own_types import Course
+from tests.support.problems.unit_test_drops import (
     ADD,
     PAIRS,
     PLAIN,

@@ -8,8 +8,8 @@ import pytest
 from contests.importing.formats import Format, format_of
 from contests.importing.formats.own_packages import account_for_package
 from contests.importing.problems.finding import Search
-from tests.support.dropping import archive, problem, under
-from tests.support.unit_test_drops import (
+from tests.support.problems.dropping import archive, problem, under
+from tests.support.problems.unit_test_drops import (
     ADD,
     PAIRS,
     PLAIN,
@@ -24,7 +24,7 @@ from tests.support.unit_test_drops import (
     names,
     readings,
 )
-from tests.support.unit_test_drops import dropped as dropped  # noqa: PLC0414 - a fixture
+from tests.support.problems.unit_test_drops import dropped as dropped  # noqa: PLC0414 - a fixture
 
 BOTH = "import maths\n" + TESTS
 READS = TESTS + "def test_file():\n    assert open('answers.txt').read() == '42'\n"

@@ -5,10 +5,10 @@ import json
 import pytest
 
 from contests.importing.formats import Format, format_of
-from tests.support.dropping import archive, problem, under
-from tests.support.levels import first_in_gate
-from tests.support.unit_test_drops import HEAD, PLAIN, RIGHT, SQUARE, STARTER, TESTS, contents, failures, names, readings
-from tests.support.unit_test_drops import dropped as dropped  # noqa: PLC0414 - a fixture
+from tests.support.harness.levels import first_in_gate
+from tests.support.problems.dropping import archive, problem, under
+from tests.support.problems.unit_test_drops import HEAD, PLAIN, RIGHT, SQUARE, STARTER, TESTS, contents, failures, names, readings
+from tests.support.problems.unit_test_drops import dropped as dropped  # noqa: PLC0414 - a fixture
 
 EXERCISM = {
     "twice_test.py": TESTS,

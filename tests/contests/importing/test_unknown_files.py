@@ -15,10 +15,10 @@ from contests.importing.problems.unpacking import Usage
 from runners.agent.packages import tar_reader
 from runners.agent.packages.line_ends import saved_on_windows
 from runners.agent.packages.zip_reader import BadArchive
-from tests.support.dropping import archive, problem, tar, under
-from tests.support.foreign_problems import ADD, PDF, TESTS, cms, pairs, pdf_saying, write_files
-from tests.support.other_systems import sinol
-from tests.support.recipes import CMS, RIME, TPS
+from tests.support.problems.dropping import archive, problem, tar, under
+from tests.support.problems.foreign_problems import ADD, PDF, TESTS, cms, pairs, pdf_saying, write_files
+from tests.support.problems.other_systems import sinol
+from tests.support.problems.recipes import CMS, RIME, TPS
 
 SUM = pairs("{}.in", "{}.out")
 BARE_CMS = {name: text for name, text in CMS.items() if text and not name.endswith(".pdf")}

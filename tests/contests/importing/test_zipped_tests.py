@@ -9,7 +9,7 @@ from contests.importing.problems.preparing import prepare
 from judging.files.blobs import open_file
 from runners.agent.packages.archive import unpack
 from runners.agent.packages.icpc.package import read_package
-from tests.support.dropping import archive, under
+from tests.support.problems.dropping import archive, under
 
 pytestmark = [pytest.mark.django_db, pytest.mark.quick]
 

@@ -12,7 +12,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import connection
 from django.urls import reverse
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from contests.importing.problems import drop
 from contests.importing.problems.repacking import repack
 from contests.problems import packages
@@ -20,12 +20,13 @@ from contests.problems.basis import judge_alike, present_bases
 from judging.files import blob_name
 from judging.models import Job, ProblemVersion, Submission, present_version
 from tests import factories
-from tests.support import machines, needs
-from tests.support.contests import API, program
-from tests.support.dropping import prepare_one, problem, under
-from tests.support.ledger import equal
-from tests.support.reading import words
-from tests.support.tasks import run_tasks
+from tests.support.harness import needs
+from tests.support.harness.tasks import run_tasks
+from tests.support.jobs import machines
+from tests.support.jobs.ledger import equal
+from tests.support.pages.reading import words
+from tests.support.problems.dropping import prepare_one, problem, under
+from tests.support.scenes.contests import API, program
 
 pytestmark = pytest.mark.django_db(transaction=True)
 FILES = problem("Sum")

@@ -10,9 +10,9 @@ from django.db import connection, transaction
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
+from contests.features.opinions.faults import comparable
 from contests.importing.copying import copy_problems
 from contests.models import Assignment
-from contests.opinions.faults import comparable
 from contests.pools.routing import configure, pin
 from contests.problems.basis import StoredBasis, judge_alike, present_bases, read_bases
 from contests.problems.outdated import outdated_of
@@ -25,11 +25,11 @@ from judging.models import Rejudging, Result, Submission, VersionDigests, presen
 from judging.queue import Report
 from judging.transactions import one_transaction
 from tests import factories
-from tests.support.dropping import archive, drop, problem
-from tests.support.ledger import damage, equal
-from tests.support.own_types import Course
-from tests.support.queue import report
-from tests.support.tasks import run_tasks
+from tests.support.harness.tasks import run_tasks
+from tests.support.jobs.ledger import damage, equal
+from tests.support.jobs.queue import report
+from tests.support.problems.dropping import archive, drop, problem
+from tests.support.problems.own_types import Course
 
 ICPC = problem("Sum") | {"statement/problem.en.md": "Add two nubmers."}
 CHECKED = problem("Sum", "validation: custom") | {"output_validators/v/v.py": "exit(42)"}

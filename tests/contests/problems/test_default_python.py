@@ -6,17 +6,17 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import DatabaseError, transaction
 
-from contests.access import Role
 from contests.importing.copying import copy_assignment
 from contests.models import Assignment, ContestOptions
 from contests.problems import trials
 from contests.problems.packages import set_time_limit
+from contests.visibility.access import Role
 from judging import queue
 from judging.models import Result, Submission, Thread, Verification, VerificationItem
 from tests import factories
-from tests.support.open_forms import OpenForm
-from tests.support.reading import attributes, words
-from tests.support.tried_problems import Bench
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import attributes, words
+from tests.support.problems.tried_problems import Bench
 
 PLAIN, WITH_NUMPY = "print(3)", "import numpy\nprint(3)"
 SOLUTION = {"accepted/s.py": PLAIN}

@@ -25,8 +25,13 @@ from judging.queue import Report
 from judging.rules.states import Priority
 from judging.transactions import one_transaction
 from tests import factories
-from tests.support.dropping import problem
-from tests.support.held_problems import (
+from tests.support.harness.tasks import run_tasks
+from tests.support.jobs.machines import alerts, fall_silent, reference_runner
+from tests.support.jobs.queue import report
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import words
+from tests.support.problems.dropping import problem
+from tests.support.problems.held_problems import (
     MISSPELT,
     SOLVED,
     added,
@@ -40,12 +45,7 @@ from tests.support.held_problems import (
     send,
     tried,
 )
-from tests.support.machines import alerts, fall_silent, reference_runner
-from tests.support.open_forms import OpenForm
-from tests.support.queue import report
-from tests.support.reading import words
-from tests.support.tasks import run_tasks
-from tests.support.tried_problems import Bench
+from tests.support.problems.tried_problems import Bench
 
 __all__ = ["box", "cup", "jury"]
 pytestmark = pytest.mark.django_db(transaction=True)

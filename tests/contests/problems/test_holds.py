@@ -21,9 +21,16 @@ from judging import queue
 from judging.models import Hold, Verification, present_version
 from judging.transactions import one_transaction
 from tests import factories
-from tests.support.dropping import drop_from_page, problem
-from tests.support.foreign_problems import ADD, pairs
-from tests.support.held_problems import (
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.tasks import run_tasks
+from tests.support.jobs.ledger import equal
+from tests.support.jobs.machines import alerts, reference_runner
+from tests.support.jobs.queue import report
+from tests.support.pages.reading import attributes, texts, words
+from tests.support.pages.site import pdf
+from tests.support.problems.dropping import drop_from_page, problem
+from tests.support.problems.foreign_problems import ADD, pairs
+from tests.support.problems.held_problems import (
     MISSPELT,
     SOLVED,
     added,
@@ -38,13 +45,6 @@ from tests.support.held_problems import (
     send,
     tried,
 )
-from tests.support.ledger import equal
-from tests.support.levels import first_in_gate
-from tests.support.machines import alerts, reference_runner
-from tests.support.queue import report
-from tests.support.reading import attributes, texts, words
-from tests.support.site import pdf
-from tests.support.tasks import run_tasks
 
 __all__ = ["box", "cup", "jury"]
 pytestmark = pytest.mark.django_db(transaction=True)

@@ -6,9 +6,9 @@ from contests.models import Assignment
 from contests.problems.packages import time_limit
 from judging import queue
 from tests import factories
-from tests.support.queue import BROKEN
-from tests.support.reading import words
-from tests.support.tried_problems import Bench
+from tests.support.jobs.queue import BROKEN
+from tests.support.pages.reading import words
+from tests.support.problems.tried_problems import Bench
 
 IN_C = "int main() {}"
 FAST = {"accepted/a.c": IN_C}

@@ -26,13 +26,13 @@ from judging.models import Lane, Rejudging, Result, Toolchain
 from runners.models import Pool, Runner, RunnerState
 from runners.registration import note_pools
 from tests import factories
-from tests.support.dropping import problem
-from tests.support.held_problems import added, cup, jury
-from tests.support.machines import describe, reference_runner
-from tests.support.open_forms import OpenForm
-from tests.support.opinions import Judge
-from tests.support.reading import texts, words
-from tests.support.tokens import post, program_of
+from tests.support.apis.tokens import post, program_of
+from tests.support.jobs.machines import describe, reference_runner
+from tests.support.jobs.opinions import Judge
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import texts, words
+from tests.support.problems.dropping import problem
+from tests.support.problems.held_problems import added, cup, jury
 
 __all__ = ["cup", "jury"]
 pytestmark = pytest.mark.django_db(transaction=True)

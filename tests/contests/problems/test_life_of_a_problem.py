@@ -12,11 +12,11 @@ from django.test import Client
 from django.urls import reverse
 
 from config.shared.database import database_now
-from contests.access import Feedback
 from contests.importing.contest_copy import copy_contest
 from contests.models import Activity, Assignment, ContestOptions
 from contests.pools.routing import assign
 from contests.submissions.erase import erase_participant
+from contests.visibility.access import Feedback
 from judging import queue
 from judging.channel.messages import document
 from judging.files import problem_versions
@@ -28,13 +28,13 @@ from runners import judge
 from runners.agent.jobs.function.interface import report_of
 from runners.agent.rules.named_tests import with_named_tests
 from tests import factories
-from tests.support.channel import claimed_by, outcome_of
-from tests.support.checker import checked, publish
-from tests.support.dropping import archive, problem
-from tests.support.own_types import API, GOLF, Course
-from tests.support.reading import words
-from tests.support.site import pdf
-from tests.support.tokens import post, program_of
+from tests.support.apis.tokens import post, program_of
+from tests.support.jobs.channel import claimed_by, outcome_of
+from tests.support.pages.reading import words
+from tests.support.pages.site import pdf
+from tests.support.problems.dropping import archive, problem
+from tests.support.problems.own_types import API, GOLF, Course
+from tests.support.scenes.checker import checked, publish
 
 SECRET = "MARKED-SECRET"
 TESTS = [

@@ -7,11 +7,11 @@ from django.urls import reverse
 from contests.models import Assignment, ContestOptions
 from judging.models import Problem
 from tests import factories
-from tests.support.dropping import drop_from_page
-from tests.support.own_types import API, GOLF, Course
-from tests.support.reading import words
-from tests.support.tasks import run_tasks
-from tests.support.zip_files import zip_file
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.reading import words
+from tests.support.problems.dropping import drop_from_page
+from tests.support.problems.own_types import API, GOLF, Course
+from tests.support.problems.zip_files import zip_file
 
 UNIT_TESTS = {
     "test_twice.py": "from twice import double\ndef test_three():\n    assert double(3) == 6\n",

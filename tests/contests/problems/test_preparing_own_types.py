@@ -10,16 +10,16 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import call_command
 from django.urls import reverse
 
-from contests.access import Feedback
 from contests.models import Activity, Assignment, ContestOptions
 from contests.problems import hidden_output, packages
 from contests.schedule import prepare
+from contests.visibility.access import Feedback
 from judging.models import Problem, Submission, SubmissionFile
 from runners.agent.rules.named_tests import MEMBER, PROPS_BYTES, with_named_tests
-from tests.support.dropping import archive, problem
-from tests.support.own_types import API, GOLF, Course
-from tests.support.reading import attributes, texts, words
-from tests.support.site import pdf
+from tests.support.pages.reading import attributes, texts, words
+from tests.support.pages.site import pdf
+from tests.support.problems.dropping import archive, problem
+from tests.support.problems.own_types import API, GOLF, Course
 
 PAGE = "/contests/course/problems/A"
 HANDOUT = {"statement/problem.md": "Match *all* words.", "attachments/train.csv": "1,2"}

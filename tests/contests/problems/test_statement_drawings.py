@@ -10,9 +10,9 @@ from PIL import Image
 from contests.problems.statements.converter import tikz
 from contests.problems.statements.converter.drawings import TooSlow, Undrawn
 from contests.problems.statements.converter.source import Source
-from tests.support import needs
-from tests.support.reading import attributes, words
-from tests.support.statements import PAGE, TEX, image, status
+from tests.support.harness import needs
+from tests.support.pages.reading import attributes, words
+from tests.support.problems.statements import PAGE, TEX, image, status
 
 pytestmark = pytest.mark.sandbox
 

@@ -12,17 +12,17 @@ from django.core.files.storage import default_storage
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import call_command
 
-from contests.access import Role
 from contests.models import Assignment
 from contests.problems.statements import background, cache, contents, conversion, extraction
 from contests.problems.statements.upkeep import prepare_statements
+from contests.visibility.access import Role
 from judging.files.presence import adopt_storage
 from runners.agent.packages.zip_reader import Archive
 from runners.conda_forge import Unavailable
-from tests.support.reading import attributes, elements, links, texts, words
-from tests.support.site import pdf
-from tests.support.statements import MD, PAGE, SVG, TEX, image, status
-from tests.support.tasks import run_tasks
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.reading import attributes, elements, links, texts, words
+from tests.support.pages.site import pdf
+from tests.support.problems.statements import MD, PAGE, SVG, TEX, image, status
 
 FOR_VALIDATOR = {"output_validator/v.py": "exit(42)\n", "data/sample/1.in": "adaptive 412\n", "data/sample/1.ans": "adaptive\n"}
 ILLUSTRATED = {MD: "A map ![](map.png)", "statement/map.png": image()}

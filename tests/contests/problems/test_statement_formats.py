@@ -12,10 +12,10 @@ from pypdf.generic import RectangleObject
 
 from contests.errors import PackageRefused
 from judging.models import Problem
-from tests.support.levels import first_in_gate
-from tests.support.reading import attributes, elements, texts, words
-from tests.support.site import pdf
-from tests.support.statements import MD, PAGE, SVG, TEX, image, status
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import attributes, elements, texts, words
+from tests.support.pages.site import pdf
+from tests.support.problems.statements import MD, PAGE, SVG, TEX, image, status
 
 KATTIS = r"""\problemname{Ferry}
 % spoiler one

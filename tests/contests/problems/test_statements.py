@@ -5,15 +5,15 @@ import io
 import pytest
 from pypdf import PdfReader
 
-from contests.access import Role
 from contests.demo.packages import package
 from contests.models import Assignment, Round
 from contests.pools.routing import assign
 from contests.problems import joined_pdf
+from contests.visibility.access import Role
 from tests import factories
 from tests.factories import ProblemFactory, ProblemVersionFactory, RoundFactory
-from tests.support.reading import links, texts, words
-from tests.support.site import Cup, pdf, with_statements
+from tests.support.pages.reading import links, texts, words
+from tests.support.pages.site import Cup, pdf, with_statements
 
 
 @pytest.fixture

@@ -37,12 +37,12 @@ from runners.agent.rules.validation import Reading
 from runners.models import Runner
 from tests import factories
 from tests.factories import ActivityFactory, ProblemFactory, UserFactory, logged_in
-from tests.support import ledger
-from tests.support.judging import never
-from tests.support.machines import send
-from tests.support.open_forms import OpenForm
-from tests.support.runs import ADD, SUM, connected
-from tests.support.tokens import program_of
+from tests.support.apis.tokens import program_of
+from tests.support.jobs import ledger
+from tests.support.jobs.machines import send
+from tests.support.pages.open_forms import OpenForm
+from tests.support.runner.judging import never
+from tests.support.scenes.runs import ADD, SUM, connected
 
 SETTINGS = "/admin/contest/school/settings/"
 PYTHON = {"python": 3}

@@ -2,11 +2,11 @@
 
 import json
 
-from contests.access import Role
 from contests.models import Activity, Participant
 from contests.submissions.rulings import disqualify, set_verdict
-from tests.support.ceremony import CEREMONY
-from tests.support.reading import elements, links, texts
+from contests.visibility.access import Role
+from tests.support.pages.reading import elements, links, texts
+from tests.support.scenes.ceremony import CEREMONY
 
 
 def script_in(page):

@@ -2,8 +2,8 @@
 
 import pytest
 
-from contests.access import Role
-from tests.support.reading import texts
+from contests.visibility.access import Role
+from tests.support.pages.reading import texts
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 

@@ -6,15 +6,15 @@ import io
 import pytest
 
 from contests.admin.problems.detail_view import CHANGE_PACKAGES
-from contests.gradebook.grades import give_grade
+from contests.features.gradebook.grades import give_grade
 from contests.models import Activity, Assignment, Participant
 from contests.pools.routing import assign
 from contests.submissions import rulings
 from judging.queue.exclude import exclude
 from tests import factories
-from tests.support.checker import checked, publish
-from tests.support.operators import client
-from tests.support.site import files_apart
+from tests.support.pages.site import files_apart
+from tests.support.scenes.checker import checked, publish
+from tests.support.scenes.operators import client
 
 __all__ = ["client", "files_apart"]
 

@@ -12,10 +12,10 @@ from contests.publishing.medals import medals_by_shares
 from contests.standings.awards import Medals
 from contests.submissions import rulings
 from tests import factories
-from tests.support.checker import checked
-from tests.support.contest_api import Tool
-from tests.support.operators import client
-from tests.support.reading import attributes, texts, words
+from tests.support.apis.contest_api import Tool
+from tests.support.pages.reading import attributes, texts, words
+from tests.support.scenes.checker import checked
+from tests.support.scenes.operators import client
 
 __all__ = ["client"]
 

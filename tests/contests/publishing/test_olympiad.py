@@ -7,15 +7,15 @@ from datetime import timedelta
 import pytest
 
 from config.shared.database import database_now
-from contests.access import Role
 from contests.models import Activity, ContestOptions, Round
 from contests.pools.routing import assign
 from contests.schedule.prepare import ONLY_PART
+from contests.visibility.access import Role
 from tests import factories
-from tests.support.levels import first_in_gate
-from tests.support.operators import client
-from tests.support.reading import attributes, elements, texts, words
-from tests.support.site import package
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import attributes, elements, texts, words
+from tests.support.pages.site import package
+from tests.support.scenes.operators import client
 
 __all__ = ["client"]
 

@@ -7,8 +7,8 @@ import sys
 import pytest
 
 from contests.models import Publication
-from tests.support.browser import PHONE
-from tests.support.checker import publish
+from tests.support.pages.browser import PHONE
+from tests.support.scenes.checker import publish
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 DESKTOP = {"width": 1366, "height": 768}

@@ -24,11 +24,11 @@ from judging.queue import NewSubmission, Report, exclude
 from judging.rejudging import Wanted
 from tests import factories
 from tests.factories import OperatorFactory, OrganizationFactory, UserFactory, logged_in
-from tests.support.contests import API, operator_with, send
-from tests.support.ledger import damage
-from tests.support.people import admin
-from tests.support.reading import words
-from tests.support.site import files_apart
+from tests.support.jobs.ledger import damage
+from tests.support.pages.reading import words
+from tests.support.pages.site import files_apart
+from tests.support.scenes.contests import API, operator_with, send
+from tests.support.scenes.people import admin
 
 __all__ = ["admin", "files_apart"]
 

@@ -17,10 +17,10 @@ from judging.ledger.audit import audit
 from judging.models import Job
 from judging.queue import Report, exclude
 from tests import factories
-from tests.support.contests import participant, send
-from tests.support.people import admin
-from tests.support.reading import told, words
-from tests.support.site import files_apart
+from tests.support.pages.reading import told, words
+from tests.support.pages.site import files_apart
+from tests.support.scenes.contests import participant, send
+from tests.support.scenes.people import admin
 
 __all__ = ["admin", "files_apart"]
 

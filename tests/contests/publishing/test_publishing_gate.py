@@ -18,12 +18,12 @@ from judging.queue import Report
 from judging.queue.channel.process_outcome import process
 from judging.rejudging import Wanted
 from tests import factories
-from tests.support.contests import send
-from tests.support.levels import first_in_gate
-from tests.support.meeting import in_threads
-from tests.support.queue import token_of
-from tests.support.site import files_apart
-from tests.support.verb_scenes import OUTPUT
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs.meeting import in_threads
+from tests.support.jobs.queue import token_of
+from tests.support.jobs.verb_scenes import OUTPUT
+from tests.support.pages.site import files_apart
+from tests.support.scenes.contests import send
 
 __all__ = ["files_apart"]
 

@@ -10,18 +10,18 @@ from openpyxl import load_workbook
 
 from config.shared.database import database_now
 from contests import publishing
-from contests.access import Role
 from contests.admin.shared.csv_table import csv_table
 from contests.models import Activity, Clarification, Participant, TeamProfile
 from contests.standings import Scoring
 from contests.standings.awards import Medals
 from contests.submissions import rulings
+from contests.visibility.access import Role
 from judging import queue, rejudging
 from judging.queue.background.rejudgings import work_off
 from judging.text import instant
-from tests.support.checker import checked, forged, publish
-from tests.support.operators import client
-from tests.support.reading import texts, words
+from tests.support.pages.reading import texts, words
+from tests.support.scenes.checker import checked, forged, publish
+from tests.support.scenes.operators import client
 
 __all__ = ["client"]
 

@@ -8,12 +8,12 @@ from uuid import uuid4
 
 import pytest
 
-from contests.access import Role, Window, access_to, is_frozen
 from contests.schedule.clock_changes import GoOn, Interrupt, TakeBack
 from contests.schedule.contest_changes import AddMinutes, EndNow, MoveStart, Reveal, SetTimes, StartNow
 from contests.schedule.part_changes import GiveExtraTime, MoveProblem, SavePart
 from contests.schedule.plan import Consent, parts_outside, plan_change
 from contests.schedule.values import PartTimes, PlacedProblem, Schedule, SentSubmission
+from contests.visibility.access import Role, Window, access_to, is_frozen
 from judging.errors import Refusal
 
 pytestmark = pytest.mark.quick

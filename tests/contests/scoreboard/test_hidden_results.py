@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from config.shared.database import database_now
-from contests.access import Access
 from contests.models import Participant
 from contests.scoreboard.board import board_of
+from contests.visibility.access import Access
 
 OPEN = Access(contest=True, problems=True, scoreboard=True, frozen_since=None)
 

@@ -9,7 +9,6 @@ import pytest
 from django.db import OperationalError, connection, connections, transaction
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING
 from contests.models import Activity, ManualGrade, ManualVerdict, Participant
 from contests.scoreboard import changes, live
 from contests.scoreboard.board import RECENTLY, assignments_of, board_of, rules_of
@@ -18,11 +17,12 @@ from contests.standings import compute
 from contests.standings.compute import MINUTE, Scoring
 from contests.standings.points import identify_subtasks
 from contests.standings.without_facts import ProblemWithoutFacts
+from contests.visibility.access import EVERYTHING
 from judging.models import LedgerRecord, Problem, Result, Submission
 from judging.models.counting import Counting
 from tests.factories import ActivityFactory
-from tests.support.changing_contest import ChangingContest
-from tests.support.ledger import damage
+from tests.support.jobs.ledger import damage
+from tests.support.scenes.changing_contest import ChangingContest
 
 
 def whole_contest(activity):

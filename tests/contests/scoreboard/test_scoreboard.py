@@ -6,17 +6,17 @@ import pytest
 from django.test import Client
 
 from config.shared.database import database_now
-from contests.access import Role
-from contests.clarifications import questions as clarifications
+from contests.features.clarifications import questions as clarifications
 from contests.models import Activity, Participant
 from contests.pools.routing import assign
+from contests.visibility.access import Role
 from judging import queue
 from judging.queue import Report
 from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, UserFactory
-from tests.support.ledger import damage
-from tests.support.levels import first_in_gate
-from tests.support.reading import elements, links, texts, words
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs.ledger import damage
+from tests.support.pages.reading import elements, links, texts, words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -4,13 +4,13 @@ import pytest
 from django.db import connection
 from django.test import Client
 
-from contests.access import Role
 from contests.models import Activity, Assignment, Participant, TeamProfile
 from contests.site import board_pages
 from contests.standings.compute import Scoring
+from contests.visibility.access import Role
 from tests.factories import ParticipantFactory
-from tests.support.ledger import damage
-from tests.support.reading import elements, links, texts, words
+from tests.support.jobs.ledger import damage
+from tests.support.pages.reading import elements, links, texts, words
 
 BOARD, JURY = "/contests/cup/scoreboard", "/admin/contest/cup/scoreboard/"
 

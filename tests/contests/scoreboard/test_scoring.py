@@ -5,14 +5,14 @@ import re
 import pytest
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING, Role
 from contests.models import Activity, Assignment
 from contests.scoreboard.board import board_of
 from contests.scoreboard.submissions import points_of
 from contests.standings.compute import Scoring
+from contests.visibility.access import EVERYTHING, Role
 from judging.queue import exclude
-from tests.support.ledger import damage
-from tests.support.reading import elements, links, texts, words
+from tests.support.jobs.ledger import damage
+from tests.support.pages.reading import elements, links, texts, words
 
 
 @pytest.mark.parametrize(("scoring", "score"), [(Scoring.SUBTASKS, 100), (Scoring.BEST, 60), (Scoring.LAST, 60)])

@@ -9,14 +9,14 @@ from django.test import Client
 from structlog.testing import capture_logs
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING
 from contests.models import Activity, Participant
 from contests.scoreboard import live, spot_check
 from contests.scoreboard.board import board_of
 from contests.standings.compute import MINUTE, Scoring
+from contests.visibility.access import EVERYTHING
 from tests.factories import ParticipantFactory
-from tests.support.changing_contest import ChangingContest
-from tests.support.ledger import damage
+from tests.support.jobs.ledger import damage
+from tests.support.scenes.changing_contest import ChangingContest
 
 
 class Timer:

@@ -1,3 +1,3 @@
-from tests.support.site import files_apart
+from tests.support.pages.site import files_apart
 
 __all__ = ["files_apart"]

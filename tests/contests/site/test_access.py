@@ -10,24 +10,24 @@ from django.contrib.auth.models import User
 from django.test import Client
 
 from config.shared.database import database_now
-from contests.access import Feedback, Role, access_to, has_ended
-from contests.clarifications import questions as clarifications
+from contests.features.clarifications import questions as clarifications
 from contests.models import Activity, ContestOptions
 from contests.scoreboard import live
+from contests.visibility.access import Feedback, Role, access_to, has_ended
 from judging import queue, rejudging
 from judging.models.tokens import ApiToken, revoke_tokens
 from runners.models import Runner
 from tests import factories
 from tests.factories import ActivityFactory, StaffFactory, UserFactory, logged_in
-from tests.support.checker import publish
-from tests.support.contest_api import Tool
-from tests.support.doors import first_events, jury_addresses, peoples_addresses, site_addresses
-from tests.support.ledger import damage
-from tests.support.levels import first_in_gate
-from tests.support.reading import texts, words
-from tests.support.routes import jury_routes, walk
-from tests.support.site import PHASES, judged_with
-from tests.support.tokens import program_of
+from tests.support.apis.contest_api import Tool
+from tests.support.apis.tokens import program_of
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs.ledger import damage
+from tests.support.pages.doors import first_events, jury_addresses, peoples_addresses, site_addresses
+from tests.support.pages.reading import texts, words
+from tests.support.pages.routes import jury_routes, walk
+from tests.support.pages.site import PHASES, judged_with
+from tests.support.scenes.checker import publish
 
 PROBLEM_DOORS = [
     "",

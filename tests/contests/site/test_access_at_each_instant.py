@@ -4,8 +4,8 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from contests.access import Feedback, Role, access_of_the_hall, access_to, is_revealed_early
 from contests.models import Activity, ContestOptions, PersonalTime
+from contests.visibility.access import Feedback, Role, access_of_the_hall, access_to, is_revealed_early
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory
 
 START = datetime(2030, 5, 4, 9, tzinfo=UTC)

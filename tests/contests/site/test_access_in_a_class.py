@@ -11,30 +11,30 @@ from django.test import Client
 from django.urls import reverse
 
 from config.shared.database import database_now
-from contests.access import Feedback, Role
 from contests.accounts.login_addresses import note_visit
-from contests.comments import changes
-from contests.gradebook.grades import give_grade
+from contests.features.comments import changes
+from contests.features.gradebook.grades import give_grade
+from contests.features.similarity.reports import request_comparison
 from contests.lines import Place
 from contests.models import ContestOptions, ContestSubmission, EventFeed
 from contests.scoreboard import live
-from contests.similarity.reports import request_comparison
 from contests.standings import Scoring
+from contests.visibility.access import Feedback, Role
 from judging.models import Job, Problem, Submission, SubmissionFile
 from runners.agent.running import OUTPUT_ROLE, RAN
 from tests import factories
-from tests.contests.similarity.programs import DISGUISED, ORIGINAL
+from tests.contests.features.similarity.programs import DISGUISED, ORIGINAL
 from tests.factories import ProblemVersionFactory, StaffFactory, logged_in
-from tests.support.colleagues import accepting, invite
-from tests.support.contest_api import Tool
-from tests.support.doors import first_events, jury_addresses, site_addresses, unpacked
-from tests.support.ledger import damage
-from tests.support.levels import first_in_gate
-from tests.support.routes import walk
-from tests.support.runs import connected
-from tests.support.site import Cup, judged_with
-from tests.support.tasks import run_tasks
-from tests.support.writing import Form
+from tests.support.apis.contest_api import Tool
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.tasks import run_tasks
+from tests.support.jobs.ledger import damage
+from tests.support.pages.doors import first_events, jury_addresses, site_addresses, unpacked
+from tests.support.pages.routes import walk
+from tests.support.pages.site import Cup, judged_with
+from tests.support.problems.writing import Form
+from tests.support.scenes.colleagues import accepting, invite
+from tests.support.scenes.runs import connected
 
 PROBLEMS = "/admin/contest/cup/problems"
 PLANTED = {

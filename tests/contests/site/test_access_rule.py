@@ -7,7 +7,8 @@ from uuid import UUID
 
 import pytest
 
-from contests.access import (
+from contests.standings.timetable import Timetable
+from contests.visibility.access import (
     Feedback,
     Role,
     access_of_the_hall,
@@ -19,7 +20,6 @@ from contests.access import (
     level_for_newcomers,
     part_of,
 )
-from contests.standings.timetable import Timetable
 
 pytestmark = pytest.mark.quick
 

@@ -14,10 +14,10 @@ from contests.importing.copying import copy_teams
 from contests.models import Activity, Assignment, Participant, UnlistedTeam, WindowLength
 from judging.alerts.current import current_alerts
 from tests.factories import ActivityFactory, ParticipantFactory, UserFactory, logged_in
-from tests.support.classes import as_class
-from tests.support.open_forms import OpenForm
-from tests.support.reading import words
-from tests.support.tokens import post, program_of
+from tests.support.apis.tokens import post, program_of
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import words
+from tests.support.scenes.classes import as_class
 
 PASSWORD = "a-long-password"
 START = "/api/v1/activities/cup/rounds/1/start"

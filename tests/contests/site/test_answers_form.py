@@ -5,15 +5,15 @@ import io
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from contests.access import Role
 from contests.importing.problems.adding import drop
 from contests.models import ContestSubmission
 from contests.problems import packages
+from contests.visibility.access import Role
 from judging.models import SubmissionFile
-from tests.support.dropping import archive, problem
-from tests.support.foreign_problems import cms
-from tests.support.levels import first_in_gate
-from tests.support.reading import attributes, texts, words
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import attributes, texts, words
+from tests.support.problems.dropping import archive, problem
+from tests.support.problems.foreign_problems import cms
 
 OUTPUT_ONLY = {"config.yml": "type: output-only@1\ngroups: [{group: 1, points: 100}]", "tests/1a.in": "1", "tests/1a.out": "1"}
 SUBMIT_ANSWER = problem("Tiles") | {"problem.yaml": "problem_format_version: 2025-09\nname: Tiles\ntype: [pass-fail, submit-answer]"}

@@ -7,8 +7,8 @@ from urllib.parse import urlencode
 
 import pytest
 
-from contests.access import Role
-from tests.support.routes import filled, routes_below, walk
+from contests.visibility.access import Role
+from tests.support.pages.routes import filled, routes_below, walk
 
 READS = re.compile(r"\b(GET|query_params)\b")
 METHODS = {"GET", "HEAD", "POST"}

@@ -4,15 +4,15 @@ import re
 from datetime import timedelta
 
 from config.shared.database import database_now
-from contests.access import Role
 from contests.models import Activity, Assignment, Colleague, ContestOptions, PersonalTime, Round, WindowLength
+from contests.visibility.access import Role
 from judging.models import Submission
 from judging.queue.exclude import exclude
 from runners.models import Runner
 from tests.factories import UserFactory, logged_in
-from tests.support.doors import jury_addresses, site_addresses, unpacked
-from tests.support.levels import first_in_gate
-from tests.support.routes import walk
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.doors import jury_addresses, site_addresses, unpacked
+from tests.support.pages.routes import walk
 
 HOUR = timedelta(hours=1)
 SECRETS = re.compile(r"Zebra|Otters|secret-runner|Verdict of \w+")

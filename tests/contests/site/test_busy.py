@@ -4,12 +4,12 @@ import pytest
 from django.db import OperationalError
 
 from config.shared.errors import NotStored
-from contests.access import Role
-from contests.clarifications import site as clarifications
+from contests.features.clarifications import site as clarifications
 from contests.site import contest
+from contests.visibility.access import Role
 from judging.errors import StorageBusy, StorageUnavailable
-from tests.support.reading import texts, words
-from tests.support.runs import FETCH
+from tests.support.pages.reading import texts, words
+from tests.support.scenes.runs import FETCH
 
 pytestmark = pytest.mark.quick
 
@@ -43,7 +43,7 @@ def test_a_submission_is_refused_so_that_it_can_be_sent_again(cup, monkeypatch, 
 
 
 def test_a_run_is_refused_in_the_same_words(lesson, monkeypatch):
-    monkeypatch.setattr("contests.runs.site.form.RunForm.start", raising(StorageBusy))
+    monkeypatch.setattr("contests.features.runs.site.form.RunForm.start", raising(StorageBusy))
 
     answer = lesson.post()
 

@@ -3,8 +3,8 @@
 import pytest
 from django.test import Client
 
-from contests.access import Role
-from tests.support.shared_pages import shared_page
+from contests.visibility.access import Role
+from tests.support.pages.shared_pages import shared_page
 
 PUBLIC = "public, max-age=0, s-maxage=1, stale-while-revalidate=1"
 PAGES = ["/", *(f"/contests/cup/{page}" for page in ("scoreboard", "hall", "problems", "problems/A", "statements"))]

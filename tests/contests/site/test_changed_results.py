@@ -7,12 +7,12 @@ from django.conf import settings
 from django.db import connection
 
 from config.shared.database import database_now
-from contests.access import Role
 from contests.models import Activity, ContestOptions
 from contests.submissions import rulings
+from contests.visibility.access import Role
 from judging import queue, rejudging
 from tests.factories import logged_in
-from tests.support.reading import attributes, texts, words
+from tests.support.pages.reading import attributes, texts, words
 
 JURY = {"by": "user:1", "reason": "New tests"}
 LOST = ["Your result for A has changed. Accepted → Wrong answer"]
@@ -134,7 +134,7 @@ def test_changes_before_the_upgrade_are_no_news_and_are_not_loaded(cup, team, mo
     with connection.cursor() as cursor:
         cursor.execute(import_module(f"contests.migrations.{file.stem}").READ_SO_FAR)
     with monkeypatch.context() as patch:
-        patch.setattr("contests.secrecy.OwnSubmissions.some", None)
+        patch.setattr("contests.visibility.secrecy.OwnSubmissions.some", None)
         assert news(team) == []
 
     rejudging.apply(held, by="user:1")

@@ -10,26 +10,26 @@ from django.test import Client
 from django.utils.module_loading import import_string
 
 from config.shared.database import database_now
-from contests.access import Role
 from contests.accounts.login_addresses import delete_old_logins
 from contests.admin.contest import hidden_addresses
 from contests.admin.teams.computers import allowable
-from contests.clarifications import questions as clarifications
-from contests.contest_api.readers import reader_of, still_allowed
+from contests.features.clarifications import questions as clarifications
+from contests.features.contest_api.readers import reader_of, still_allowed
+from contests.features.practice.copies import enter
 from contests.models import Activity, Computer, ContestOptions, ContestSubmission, PersonalTime
-from contests.practice.copies import enter
 from contests.serving.stream_readers import Caller, _readers
 from contests.site.confinement import COOKIE, computer_at
 from contests.site.live.subscription import PageKind, Subscription
 from contests.site.live.watch import ContestWatch
+from contests.visibility.access import Role
 from tests import factories
-from tests.support.doors import first_events, site_addresses, unpacked
-from tests.support.open_forms import OpenForm
-from tests.support.reading import words
-from tests.support.rooms import HOME, NEXT_SEAT, PAGE, SEAT, at, browser, exam, seated
-from tests.support.shared_pages import shared
-from tests.support.site import HOUR
-from tests.support.tokens import program_of
+from tests.support.apis.tokens import program_of
+from tests.support.pages.doors import first_events, site_addresses, unpacked
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import words
+from tests.support.pages.rooms import HOME, NEXT_SEAT, PAGE, SEAT, at, browser, exam, seated
+from tests.support.pages.shared_pages import shared
+from tests.support.pages.site import HOUR
 
 __all__ = ["exam"]
 
@@ -126,8 +126,8 @@ def test_at_home_the_login_leads_to_the_list_of_contests_and_that_is_no_visit(ex
     ("door", "reading"),
     [
         (PAGE, "contests.site.viewer._teams"),
-        (API, "contests.visibility.look_into"),
-        ("/api/ccs/contests/cup/problems", "contests.contest_api.base.current_view"),
+        (API, "contests.visibility.lookups.look_into"),
+        ("/api/ccs/contests/cup/problems", "contests.features.contest_api.base.current_view"),
     ],
 )
 def test_a_request_from_home_during_which_the_exam_starts_is_refused(exam, monkeypatch, door, reading):

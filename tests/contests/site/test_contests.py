@@ -9,15 +9,15 @@ from django.urls import reverse
 
 from config.shared.database import database_now
 from contests import publishing
-from contests.access import Role
 from contests.models import Activity, Participant
 from contests.publishing import Override, published
 from contests.publishing.standings import digest
 from contests.standings.compute import NO_TIME
+from contests.visibility.access import Role
 from judging.ledger.audit import audit
 from tests.factories import ActivityFactory, ParticipantFactory
-from tests.support.reading import attributes, links, words
-from tests.support.site import HOUR
+from tests.support.pages.reading import attributes, links, words
+from tests.support.pages.site import HOUR
 
 
 @pytest.mark.parametrize(("role", "own"), [(Role.PUBLIC, False), (Role.TEAM, True)])

@@ -1,9 +1,9 @@
 """Each condition that gives a reader a role, and a team the words about its submissions."""
 
-from contests.access import Role
 from contests.scoreboard.board import board_of
 from contests.site.submissions import entries
 from contests.site.viewer import viewer_as, viewer_from_afar
+from contests.visibility.access import Role
 from judging import queue
 from tests import factories
 

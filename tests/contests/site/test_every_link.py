@@ -6,10 +6,10 @@ from urllib.parse import urljoin, urlsplit
 
 import pytest
 
-from contests.access import Role
-from contests.comments import changes
+from contests.features.comments import changes
 from contests.lines import Place
 from contests.models import Clarification, ContestSubmission
+from contests.visibility.access import Role
 from judging import rejudging
 from judging.rejudging import Wanted
 from tests import factories

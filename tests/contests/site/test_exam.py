@@ -8,23 +8,23 @@ import pytest
 from django.test import Client
 
 from config.shared.database import database_now
-from contests.access import Feedback, Role, Window
 from contests.errors import ExtraTimeRuns
+from contests.features.onsite.balloons import balloons_of
 from contests.models import ContestOptions, Participant
-from contests.onsite.balloons import balloons_of
 from contests.pools.routing import assign
 from contests.schedule.part_changes import GiveExtraTime, SavePart
 from contests.schedule.store import change_times, preview, require_no_overtime
 from contests.standings import Scoring
 from contests.standings.late import LatePenalty
+from contests.visibility.access import Feedback, Role, Window
 from judging import queue
 from judging.models import Problem
 from tests import factories
 from tests.factories import RoundFactory, logged_in
-from tests.support.checker import publish
-from tests.support.parts import give_extra_time, save_part
-from tests.support.reading import texts, words
-from tests.support.site import judged_with
+from tests.support.pages.reading import texts, words
+from tests.support.pages.site import judged_with
+from tests.support.scenes.checker import publish
+from tests.support.scenes.parts import give_extra_time, save_part
 
 API = "/api/v1/activities/cup"
 CCS = "/api/ccs/contests/cup"

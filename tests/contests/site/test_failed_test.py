@@ -6,17 +6,17 @@ import re
 import pytest
 
 from config.shared.database import database_now
-from contests.access import WITH_TEST_DATA, Feedback, Role
 from contests.models import Activity, ContestOptions
 from contests.models.contests import LatePeriod
 from contests.schedule.kinds import KINDS
 from contests.site.differences import Excerpt, explain
+from contests.visibility.access import WITH_TEST_DATA, Feedback, Role
 from judging.models import Problem
-from tests.support.open_forms import OpenForm
-from tests.support.parts import give_extra_time
-from tests.support.reading import texts, words
-from tests.support.real_judging import CRASH, SUM_OF_ABSOLUTES, SUM_OF_NUMBERS
-from tests.support.site import judged_with
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import texts, words
+from tests.support.pages.site import judged_with
+from tests.support.runner.real_judging import CRASH, SUM_OF_ABSOLUTES, SUM_OF_NUMBERS
+from tests.support.scenes.parts import give_extra_time
 
 pytestmark = pytest.mark.quick
 

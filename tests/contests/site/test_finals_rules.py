@@ -5,12 +5,12 @@ from datetime import timedelta
 
 import pytest
 
-from contests.access import Role
-from contests.clarifications import questions as clarifications
+from contests.features.clarifications import questions as clarifications
 from contests.models import Activity, ContestOptions
-from tests.support.contest_api import Tool
-from tests.support.reading import texts, words
-from tests.support.site import judged_with
+from contests.visibility.access import Role
+from tests.support.apis.contest_api import Tool
+from tests.support.pages.reading import texts, words
+from tests.support.pages.site import judged_with
 
 
 def test_lists_show_the_contest_minute_where_time_counts(cup):

@@ -4,16 +4,16 @@ from dataclasses import asdict
 from datetime import timedelta
 
 from config.shared.database import database_now
-from contests.access import Role
-from contests.contest_api.view import PUBLIC, current_view
+from contests.features.contest_api.view import PUBLIC, current_view
 from contests.models import Assignment, VersionOrigin
 from contests.problems.review import mark_checked
 from contests.situations import missed
 from contests.situations.settled import Cause, settlement_of
+from contests.visibility.access import Role
 from judging.alerts.current import current_alerts
 from judging.models import Installation, ProblemVersion
 from runners.agent.rules.findings import Finding
-from tests.support.reading import words
+from tests.support.pages.reading import words
 
 GUESSES = [Finding("statement", "This may be the statement."), Finding("namesake", "Or that.")]
 

@@ -7,7 +7,6 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from config.shared.database import database_now
-from contests.access import Feedback
 from contests.admin.overview.secrets import included_file_matters
 from contests.importing import copying
 from contests.importing.problems import drop
@@ -15,12 +14,13 @@ from contests.models import Assignment, ContestOptions
 from contests.pools.routing import assign
 from contests.problems import hidden_output, packages
 from contests.submissions.short_messages import shortened
+from contests.visibility.access import Feedback
 from judging.models import present_version
 from tests import factories
-from tests.support import dropping
-from tests.support.holds import leave_out_trials
-from tests.support.reading import texts, words
-from tests.support.runs import ADD, SUM
+from tests.support.harness.holds import leave_out_trials
+from tests.support.pages.reading import texts, words
+from tests.support.problems import dropping
+from tests.support.scenes.runs import ADD, SUM
 
 SECRET = "the_graders_secret"
 WITH_GRADER = SUM | {"include/python3/grader.py": f"{SECRET} = 1\n", "include/c/grader.c": f"int {SECRET};\n"}

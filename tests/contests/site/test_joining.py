@@ -13,7 +13,7 @@ from contests.importing import participant_import
 from contests.models import Activity, ContestOptions, Participant, options_of
 from contests.models.logins import LoginAddress
 from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
-from tests.support.reading import links, texts, words
+from tests.support.pages.reading import links, texts, words
 
 pytestmark = pytest.mark.django_db
 PASSWORD, CODE = "seven green herons", "ABCDE-23456"

@@ -14,13 +14,13 @@ from django.utils.translation import trans_real
 from django.utils.translation.template import templatize
 
 from config.shared.words import filled
-from contests.access import Role
 from contests.models.options import ContestOptions
 from contests.site.wording import WORDS
+from contests.visibility.access import Role
 from runners.agent.rules.language_table import languages
 from runners.models import Runner
 from tests import factories
-from tests.support.reading import attributes, elements, texts, words
+from tests.support.pages.reading import attributes, elements, texts, words
 
 MARKED = re.compile(r"""\b(?:_|n?gettext(?:_lazy|_noop)?)\(\s*u?(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)')""")
 OTHERS = [code for code, _ in settings.LANGUAGES if code != "en"]
@@ -101,9 +101,9 @@ def test_every_word_of_the_site_is_translated(language):
         *(project / "templates/gradebook").glob("*.html"),
         *(project / "contests/site").rglob("*.py"),
         *(project / "contests/accounts").glob("*.py"),
-        *(project / "contests/comments").glob("*.py"),
-        *(project / "contests/runs").glob("*.py"),
-        project / "contests/clarifications/questions.py",
+        *(project / "contests/features/comments").glob("*.py"),
+        *(project / "contests/features/runs").glob("*.py"),
+        project / "contests/features/clarifications/questions.py",
         project / "config/shared/accounts/login.py",
     ]
     words = {text for place in places for text in words_of(place) if text}

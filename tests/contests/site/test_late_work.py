@@ -7,16 +7,16 @@ from datetime import timedelta
 import pytest
 
 from config.shared.database import database_now
-from contests.access import Role
 from contests.models import ContestOptions
 from contests.models.contests import LatePeriod
 from contests.standings import Scoring
+from contests.visibility.access import Role
 from judging.ledger.audit import audit
 from judging.queue.exclude import include
 from tests.factories import RoundFactory
-from tests.support.checker import checked, publish, publish_altered
-from tests.support.parts import give_extra_time
-from tests.support.reading import texts, words
+from tests.support.pages.reading import texts, words
+from tests.support.scenes.checker import checked, publish, publish_altered
+from tests.support.scenes.parts import give_extra_time
 from tests.system.jury import dialogs
 
 API = "/api/v1/activities/cup"

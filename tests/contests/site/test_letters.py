@@ -7,9 +7,9 @@ from contests.models.runs import Run
 from contests.problems import packages
 from judging.models import RejudgingItem
 from tests import factories
-from tests.support.dialogs import filled
-from tests.support.reading import attributes, elements, texts, words
-from tests.support.runs import ADD, SUM
+from tests.support.pages.dialogs import filled
+from tests.support.pages.reading import attributes, elements, texts, words
+from tests.support.scenes.runs import ADD, SUM
 
 pytestmark = pytest.mark.django_db(transaction=True)
 SCHOOL = "/contests/school"

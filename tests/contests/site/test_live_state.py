@@ -10,8 +10,7 @@ from django.http import QueryDict
 from django.test.utils import CaptureQueriesContext
 
 from config.shared.database import database_now
-from contests.access import Feedback, Role
-from contests.clarifications import questions as clarifications
+from contests.features.clarifications import questions as clarifications
 from contests.models import Assignment, Clarification, ContestOptions, Disqualification, Participant, TeamProfile
 from contests.models.comments import LineComment
 from contests.site import board_pages
@@ -19,17 +18,18 @@ from contests.site.live import rows, watch
 from contests.site.live.fingerprints import read_stored
 from contests.site.live.subscription import PageKind, Reader, Subscription
 from contests.standings.compute import Scoring
+from contests.visibility.access import Feedback, Role
 from judging import queue
 from judging.models import LeaseToken
 from judging.queue import Report
 from judging.queue.finished_tests import note_tests
 from tests import factories
 from tests.factories import ParticipantFactory
-from tests.support.ledger import damage
-from tests.support.levels import first_in_gate
-from tests.support.open_pages import Pages
-from tests.support.parts import give_extra_time
-from tests.support.reading import elements
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs.ledger import damage
+from tests.support.pages.open_pages import Pages
+from tests.support.pages.reading import elements
+from tests.support.scenes.parts import give_extra_time
 
 BOARDS = ["/scoreboard", "/scoreboard?page=2", "/scoreboard?q=ott", "/scoreboard?group=north", "/hall"]
 OF_A_TEAM = ["", "/problems/A", "/clarifications", "/submissions"]

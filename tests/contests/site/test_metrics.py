@@ -9,8 +9,8 @@ from django.core.management import call_command
 from django.urls import reverse
 from django.utils import timezone
 
-from contests.access import Feedback
 from contests.models import Activity, ContestOptions
+from contests.visibility.access import Feedback
 from judging import queue
 from judging.channel import messages
 from judging.models import Result, Submission
@@ -19,10 +19,10 @@ from judging.queue.exclude import exclude
 from judging.queue.retention.erase import erase_content
 from judging.rules.run_output import Iteration
 from tests import factories
-from tests.support.channel import claimed_by, outcome_of
-from tests.support.own_types import API, Course
-from tests.support.reading import texts, words
-from tests.support.tokens import program_of
+from tests.support.apis.tokens import program_of
+from tests.support.jobs.channel import claimed_by, outcome_of
+from tests.support.pages.reading import texts, words
+from tests.support.problems.own_types import API, Course
 
 METRICS = {"items": 93, "95": 0.25, "<b>%s": 1e300}
 BOUNDS = {"items": {"max": 80}, "95": {"min": 0.5, "max": 1}, "<b>%s": {"min": 0}}

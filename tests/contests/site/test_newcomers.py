@@ -7,16 +7,16 @@ from django.conf import settings
 from django.contrib.auth.models import User
 from django.test import Client, RequestFactory
 
-from config.server.clients import client_of
-from config.server.wsgi_request import Answer
+from config.operations.server.clients import client_of
+from config.operations.server.wsgi_request import Answer
 from config.shared.accounts import demo_passwords
 from config.shared.pages.blanks import Blank
-from contests.access import Role
-from contests.clarifications import questions as clarifications
+from contests.features.clarifications import questions as clarifications
 from contests.models import Clarification, Disqualification, PersonalTime
-from tests.support.levels import first_in_gate
-from tests.support.shared_pages import shared, shared_page
-from tests.support.site import PHASES, pdf
+from contests.visibility.access import Role
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.shared_pages import shared, shared_page
+from tests.support.pages.site import PHASES, pdf
 
 DOORS = ["", "/problems", "/problems/A", "/problems/Z", "/statements", "/colors.css"]
 OF_THE_MOMENT = re.compile(r'(?<=name="csrfmiddlewaretoken" value=")\w+|(?<=name="key" value=")[\w-]+|data-left="[^>]+>[\d:]+|[\d.]+%')

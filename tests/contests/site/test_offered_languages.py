@@ -5,14 +5,14 @@ import json
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from contests.access import Role
 from contests.demo.packages import package
 from contests.models import ContestOptions
 from contests.pools.routing import assign
+from contests.visibility.access import Role
 from judging.models import Submission
 from tests import factories
-from tests.support.open_forms import OpenForm
-from tests.support.reading import attributes, texts, words
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import attributes, texts, words
 
 SETTINGS = {"title": "Spring cup", "scoring": "icpc", "penalty_minutes": 20, "time_zone": "UTC", "reason": "The rules say so."}
 

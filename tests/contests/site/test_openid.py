@@ -10,8 +10,8 @@ from contests.accounts.openid import account_of
 from contests.models import RegistrationMode
 from contests.site.accounts import openid
 from tests.factories import UserFactory, logged_in
-from tests.support.openid_provider import provider, with_provider
-from tests.support.reading import links, words
+from tests.support.pages.reading import links, words
+from tests.support.services.openid_provider import provider, with_provider
 
 __all__ = ["provider", "with_provider"]
 

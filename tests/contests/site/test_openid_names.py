@@ -14,7 +14,7 @@ from django.test import Client
 
 from contests.accounts import registration
 from contests.site.accounts import openid
-from tests.support.reading import attributes, links, words
+from tests.support.pages.reading import attributes, links, words
 
 pytestmark = [pytest.mark.django_db, pytest.mark.filterwarnings("ignore::DeprecationWarning")]
 

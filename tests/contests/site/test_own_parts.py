@@ -4,14 +4,14 @@ import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
-from contests.access import Feedback
-from contests.clarifications import questions as clarifications
+from contests.features.clarifications import questions as clarifications
 from contests.models import ContestOptions, Participant, Round
 from contests.models.comments import LineComment
 from contests.site.live import watch
 from contests.submissions import rulings
-from tests.support.open_pages import Pages
-from tests.support.reading import attributes
+from contests.visibility.access import Feedback
+from tests.support.pages.open_pages import Pages
+from tests.support.pages.reading import attributes
 
 AFTER_A_VERDICT = {"is_regular": False, "has_new_readers": False}
 

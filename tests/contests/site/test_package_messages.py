@@ -7,7 +7,7 @@ import pytest
 from judging import queue
 from judging.models import Problem
 from tests import factories
-from tests.support.reading import words
+from tests.support.pages.reading import words
 
 MESSAGE = "The answer is 4711"
 

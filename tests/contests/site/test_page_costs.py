@@ -6,18 +6,18 @@ import pytest
 from django.db import connection, models
 from django.test.utils import CaptureQueriesContext
 
-from contests.access import Role
-from contests.clarifications import questions as clarifications
+from contests.features.clarifications import questions as clarifications
 from contests.models import Activity, Assignment, ContestOptions, Round, StatementPdf
 from contests.pools.routing import assign
-from contests.secrecy import OwnSubmissions
 from contests.site import problem_set
+from contests.visibility.access import Role
+from contests.visibility.secrecy import OwnSubmissions
 from judging.models import Lane, Problem
 from runners.agent import PRODUCT
 from runners.models import Runner
 from tests import factories
-from tests.support.reading import texts, words
-from tests.support.site import HOUR, pdf
+from tests.support.pages.reading import texts, words
+from tests.support.pages.site import HOUR, pdf
 
 QUERIES = {"": 16, "/problems/A": 15, "/scoreboard": 11}
 """Two of them find the session and its account."""

@@ -6,12 +6,12 @@ import pytest
 from django.core.management import call_command
 
 from config.shared.database import database_now
-from contests.access import Role
 from contests.models import Activity, Assignment, Round
+from contests.visibility.access import Role
 from judging.ledger.audit import audit
 from tests.factories import RoundFactory
-from tests.support.dropping import archive, drop, problem
-from tests.support.reading import attributes, texts, words
+from tests.support.pages.reading import attributes, texts, words
+from tests.support.problems.dropping import archive, drop, problem
 
 
 def in_hours(hours):

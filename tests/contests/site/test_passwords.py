@@ -15,13 +15,13 @@ from django.core.exceptions import ImproperlyConfigured
 from django.test import Client
 from django.utils import timezone
 
-from config import account_settings
+from config.settings_parts import account_settings
 from config.shared.accounts import guessing
 from contests.tasks.attempts import ATTEMPTS
 from contests.tasks.status import failures
 from tests.factories import StaffFactory, UserFactory, logged_in
-from tests.support.reading import words
-from tests.support.tasks import run_tasks, waiting_tasks
+from tests.support.harness.tasks import run_tasks, waiting_tasks
+from tests.support.pages.reading import words
 
 OLD, NEW, ADDRESS = "seven green herons", "eight grey otters", "heron@school.test"
 TWICE = {"new_password1": NEW, "new_password2": NEW}

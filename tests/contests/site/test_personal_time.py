@@ -6,9 +6,8 @@ from datetime import timedelta
 import pytest
 
 from contests import publishing
-from contests.access import EVERYTHING, Role, is_frozen
-from contests.clarifications import questions as clarifications
 from contests.errors import ActivityClosed, ActivityOpen, ExtraTimeRuns, SentOutside
+from contests.features.clarifications import questions as clarifications
 from contests.models import Assignment, ContestOptions, PersonalTime
 from contests.schedule.clock_changes import Interrupt, TakeBack
 from contests.schedule.prepare import reveal
@@ -17,11 +16,12 @@ from contests.scoreboard.board import board_of
 from contests.serving.newcomers import newcomers
 from contests.standings.compute import MINUTE
 from contests.submissions.erase import erase_participant, reset_rehearsal
+from contests.visibility.access import EVERYTHING, Role, is_frozen
 from judging.ledger.audit import audit
 from judging.queue.exclude import include
-from tests.support.checker import checked
-from tests.support.parts import give_extra_time
-from tests.support.reading import texts, words
+from tests.support.pages.reading import texts, words
+from tests.support.scenes.checker import checked
+from tests.support.scenes.parts import give_extra_time
 
 API = "/api/v1/activities/cup"
 

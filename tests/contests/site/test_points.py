@@ -14,7 +14,6 @@ from django.test import Client
 from config.shared.database import database_now
 from config.shared.errors import StorageUnavailable
 from contests import publishing
-from contests.access import EVERYTHING
 from contests.models import Activity, Assignment, ManualVerdict, PointsCorrection
 from contests.pools.routing import configure
 from contests.publishing.corrections import compare_points
@@ -28,16 +27,17 @@ from contests.standings.compute import Scoring
 from contests.standings.proved import read_ledger
 from contests.standings.published import table_of
 from contests.submissions.submit import submit
+from contests.visibility.access import EVERYTHING
 from judging import queue, rejudging
 from judging.files.facts import fill_missing_facts
 from judging.ledger.audit import audit
 from judging.models import AuditResult, FactsSupplement, Submission, VersionFacts
 from judging.queue import SourceFile
 from tests import factories
-from tests.support.contests import logged_in
-from tests.support.dropping import archive, drop
-from tests.support.holds import leave_out_trials
-from tests.support.reading import words
+from tests.support.harness.holds import leave_out_trials
+from tests.support.pages.reading import words
+from tests.support.problems.dropping import archive, drop
+from tests.support.scenes.contests import logged_in
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -4,14 +4,14 @@ import json
 
 import pytest
 
-from contests.access import Role
 from contests.models import Assignment
 from contests.standings import Scoring
+from contests.visibility.access import Role
 from judging import queue
 from judging.models import ProblemVersion, Rejudging, VersionFacts
 from judging.queue import Report
 from tests import factories
-from tests.support.reading import texts, words
+from tests.support.pages.reading import texts, words
 
 DESK = "/admin/contest/cup/"
 

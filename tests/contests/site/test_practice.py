@@ -5,17 +5,17 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from django.db import connections
 
-from contests.access import Role
 from contests.models import Activity, Assignment, Participant
 from contests.pools.routing import retag_activity
 from contests.schedule import practice
 from contests.schedule.contest_changes import SetTimes
 from contests.schedule.store import change_times
 from contests.submissions.erase import erase_participant
+from contests.visibility.access import Role
 from judging.errors import NotFound
 from judging.models import Submission
-from tests.support.reading import words
-from tests.support.site import key_in
+from tests.support.pages.reading import words
+from tests.support.pages.site import key_in
 
 TRY = "/contests/cup/practice"
 PROGRAM = "a, b = map(int, input().split())\nprint(a + b)\n"

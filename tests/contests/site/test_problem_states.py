@@ -4,9 +4,9 @@ import pytest
 from django.http import HttpResponse
 from django.template.loader import render_to_string
 
-from contests.access import Role
 from contests.problems.generating import Generating
-from tests.support.reading import attributes, elements
+from contests.visibility.access import Role
+from tests.support.pages.reading import attributes, elements
 
 
 @pytest.mark.parametrize(("verdict", "marks"), [("Accepted", ["Solved"]), ("Wrong answer", [])])

@@ -3,11 +3,11 @@
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from contests.access import Role
+from contests.visibility.access import Role
 from judging.files.source_text import legible
 from judging.models import Submission
-from tests.support.levels import first_in_gate
-from tests.support.reading import texts, words
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import texts, words
 
 
 @pytest.fixture

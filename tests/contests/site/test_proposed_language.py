@@ -3,9 +3,9 @@
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from contests.access import Role
 from contests.models import ContestOptions, ContestSubmission
-from tests.support.reading import attributes
+from contests.visibility.access import Role
+from tests.support.pages.reading import attributes
 
 
 def proposed(client):

@@ -8,7 +8,7 @@ from django.test.utils import CaptureQueriesContext
 
 from config.shared.database import database_now
 from contests.site.live import snapshot, watch
-from tests.support.open_pages import Pages
+from tests.support.pages.open_pages import Pages
 
 BY_THE_CLOCK = {"urgent": (), "has_new_readers": False}
 

@@ -20,10 +20,10 @@ from contests.site.confinement import allow_computer
 from contests.submissions.erase import erase_participant, reset_rehearsal
 from contests.submissions.old_drafts import delete_old_drafts
 from runners.keys import new_id
-from tests.support.live_server import Server
-from tests.support.reading import attributes
-from tests.support.rooms import HOME, NEXT_SEAT, PAGE, at, browser, exam, seated
-from tests.support.site import HOUR
+from tests.support.pages.reading import attributes
+from tests.support.pages.rooms import HOME, NEXT_SEAT, PAGE, at, browser, exam, seated
+from tests.support.pages.site import HOUR
+from tests.support.servers.live_server import Server
 
 __all__ = ["exam"]
 

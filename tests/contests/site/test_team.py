@@ -13,11 +13,11 @@ from django.test import Client
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
-from contests.access import Role
-from contests.clarifications import questions as clarifications
 from contests.demo.packages import package
+from contests.features.clarifications import questions as clarifications
 from contests.models import Activity, Assignment, Clarification
 from contests.pools.routing import assign
+from contests.visibility.access import Role
 from judging import queue
 from judging.files.images import IMAGE_TYPE
 from judging.models import Lane, Problem, Submission
@@ -25,10 +25,10 @@ from judging.queue import Report
 from runners.models import Runner
 from tests import factories
 from tests.factories import ProblemFactory, ProblemVersionFactory
-from tests.support.levels import first_in_gate
-from tests.support.reading import elements, links, texts, words
-from tests.support.runs import connected
-from tests.support.site import key_in
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import elements, links, texts, words
+from tests.support.pages.site import key_in
+from tests.support.scenes.runs import connected
 
 NOBODYS = "01234567-89ab-7def-8123-456789abcdef"
 PROGRAM = "print(sum(map(int, input().split())))\n"
@@ -41,7 +41,7 @@ def team(cup):
 
 
 def test_older_submissions_follow_one_that_the_jury_deleted_meanwhile(cup, team, monkeypatch):
-    monkeypatch.setattr("contests.visibility.PAGE", 1)
+    monkeypatch.setattr("contests.visibility.lookups.PAGE", 1)
     monkeypatch.setattr("contests.site.submission.PAGE", 1)
     older, newer = cup.sent(cup.ravens), cup.sent(cup.ravens)
     foreign = cup.sent(cup.otters)

@@ -2,8 +2,8 @@
 
 import pytest
 
-from contests.access import Role
-from contests.secrecy import OwnSubmissions
+from contests.visibility.access import Role
+from contests.visibility.secrecy import OwnSubmissions
 from judging.notify import Poll
 
 

@@ -5,14 +5,14 @@ from unittest.mock import patch
 import pytest
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING
 from contests.publishing import standings
 from contests.publishing.published import superseded
 from contests.scoreboard.board import board_of
 from contests.standings.compute import MINUTE, POINTS, Rules, Scoring, Submission, Team, team_row
 from contests.standings.points import Problem
+from contests.visibility.access import EVERYTHING
 from judging.models import ProblemVersion, VersionFacts
-from tests.support.checker import checked, publish
+from tests.support.scenes.checker import checked, publish
 
 
 @pytest.mark.quick

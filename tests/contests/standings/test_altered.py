@@ -35,7 +35,7 @@ from judging.models import Job, LedgerRecord, ProblemVersion, Submission, Thread
 from judging.queue import NewSubmission, exclude
 from judging.text import instant
 from tests import factories
-from tests.support.checker import checked, publish, publish_altered
+from tests.support.scenes.checker import checked, publish, publish_altered
 
 BY = {"by": "user:1", "reason": "the jury's decision"}
 EQUAL = "equal: 2 teams, 2 submissions\n"

@@ -16,22 +16,22 @@ from django.test.utils import CaptureQueriesContext
 
 from config.shared.database import database_now
 from contests import publishing
-from contests.access import Feedback, Role
 from contests.models import Activity, Assignment, ContestOptions, Override, PersonalTime, Publication
 from contests.pools.routing import assign
 from contests.problems import hidden_output
 from contests.publishing import proof
 from contests.standings import Scoring
 from contests.submissions import rulings
+from contests.visibility.access import Feedback, Role
 from judging import queue, rejudging
 from judging.ledger.replay import __main__ as replay
 from judging.models import Job, ProblemVersion, Submission, VersionFacts
 from judging.queue import NewSubmission
 from tests import factories
 from tests.factories import ActivityFactory, RoundFactory, StaffFactory, UserFactory, logged_in
-from tests.support.checker import publish, publish_altered
-from tests.support.ledger import damage
-from tests.support.reading import attributes, texts, words
+from tests.support.jobs.ledger import damage
+from tests.support.pages.reading import attributes, texts, words
+from tests.support.scenes.checker import publish, publish_altered
 
 BY = {"by": "user:1", "reason": "the jury's decision"}
 RESULTS = "/contests/cup/results"

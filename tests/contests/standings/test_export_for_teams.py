@@ -10,8 +10,8 @@ from contests.models import Override, Publication
 from contests.standings import __main__ as standings
 from judging.ledger.audit import audit
 from tests import factories
-from tests.support.contests import participant, program
-from tests.support.houses import House
+from tests.support.scenes.contests import participant, program
+from tests.support.scenes.houses import House
 
 
 def test_the_manual_s_command_exports_one_contest_and_that_is_enough_to_check_it(contest, tmp_path, monkeypatch):

@@ -9,7 +9,6 @@ import pytest
 from django.urls import reverse
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING
 from contests.models import Activity, Assignment
 from contests.problems import packages
 from contests.scoreboard.board import board_of
@@ -18,12 +17,13 @@ from contests.standings.published import VERSION, table_of
 from contests.submissions import rulings
 from contests.submissions.sources import Source, store_sources
 from contests.submissions.submit import submit
+from contests.visibility.access import EVERYTHING
 from judging import queue
 from judging.queue import Report
 from tests import factories
 from tests.contests.changes.scene import echo_package
-from tests.support.own_types import API, GOLF, Course
-from tests.support.reading import words
+from tests.support.pages.reading import words
+from tests.support.problems.own_types import API, GOLF, Course
 
 START = "2026-01-01T10:00:00+00:00"
 TEAMS = ("otters", "ravens", "voles")

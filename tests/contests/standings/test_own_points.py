@@ -8,7 +8,6 @@ import pytest
 from django.urls import reverse
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING
 from contests.models import Activity, Assignment, ManualGrade, ManualVerdict
 from contests.models.problems import OwnJudge
 from contests.scoreboard.board import board_of
@@ -18,13 +17,14 @@ from contests.standings.earlier_rule import ReportedScore, as_scaled, highest_sc
 from contests.standings.points import SCALED as SCALE_KEY
 from contests.standings.points import EarlierProblem, Judged, Measure, asks_to_scale
 from contests.standings.without_facts import OUR_REJECTIONS, ProblemWithoutFacts, RecordedWorth
+from contests.visibility.access import EVERYTHING
 from runners.agent.rules.verdicts import Verdict
 from tests import factories
-from tests.support.checker import checked, publish, publish_altered
-from tests.support.open_forms import form_with, values_in
-from tests.support.own_types import API, Course
-from tests.support.reading import elements, words
-from tests.support.tokens import post
+from tests.support.apis.tokens import post
+from tests.support.pages.open_forms import form_with, values_in
+from tests.support.pages.reading import elements, words
+from tests.support.problems.own_types import API, Course
+from tests.support.scenes.checker import checked, publish, publish_altered
 
 OK, WRONG = "Accepted", "Wrong answer"
 PLAIN, SCALED = ProblemWithoutFacts("A", 100), ProblemWithoutFacts("A", 100, is_scaled=True)

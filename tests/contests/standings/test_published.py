@@ -20,9 +20,9 @@ from judging.ledger.audit import audit
 from judging.queue import Report
 from tests import factories
 from tests.factories import UserFactory
-from tests.support.contests import participant as client_of
-from tests.support.contests import program
-from tests.support.reading import texts
+from tests.support.pages.reading import texts
+from tests.support.scenes.contests import participant as client_of
+from tests.support.scenes.contests import program
 
 WITHOUT_DJANGO = "import runpy, sys; sys.modules['django'] = None; runpy.run_module('contests.standings', run_name='__main__')"
 

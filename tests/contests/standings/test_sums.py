@@ -18,8 +18,8 @@ from judging.rules.subtasks import Subtask, identify
 from runners.agent.packages.icpc.grading import Grading
 from runners.agent.rules import sums
 from tests import factories
-from tests.support.checker import checked, publish
-from tests.support.levels import first_in_gate
+from tests.support.harness.levels import first_in_gate
+from tests.support.scenes.checker import checked, publish
 
 pytestmark = pytest.mark.quick
 

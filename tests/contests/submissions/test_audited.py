@@ -15,7 +15,7 @@ from django.test.utils import CaptureQueriesContext
 from contests import publishing
 from contests.audited import audited_of
 from contests.errors import ResultsUnproved
-from contests.gradebook.grades import give_grade
+from contests.features.gradebook.grades import give_grade
 from contests.models import Activity, Assignment, Interruption, Participant, PersonalTime, WindowLength
 from contests.models.contests import LatePeriod
 from contests.models.problems import EarlierWorth, OwnJudge
@@ -34,10 +34,10 @@ from judging.sql import functions
 from judging.text import instant
 from tests import factories
 from tests.factories import ActivityFactory, RoundFactory
-from tests.support.contests import send
-from tests.support.ledger import altered, another, damage, diverged, equal
-from tests.support.queue import ACCEPTED
-from tests.support.reading import words
+from tests.support.jobs.ledger import altered, another, damage, diverged, equal
+from tests.support.jobs.queue import ACCEPTED
+from tests.support.pages.reading import words
+from tests.support.scenes.contests import send
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

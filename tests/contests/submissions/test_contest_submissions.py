@@ -14,8 +14,8 @@ from judging import queue
 from judging.queue import Report, exclude
 from judging.sql import functions
 from tests import factories
-from tests.support.contests import send
-from tests.support.ledger import damage
+from tests.support.jobs.ledger import damage
+from tests.support.scenes.contests import send
 
 pytestmark = pytest.mark.django_db(transaction=True)
 BY = "user:1"

@@ -14,9 +14,9 @@ from judging.models import Job, Problem, Rejudging
 from judging.queue import Report
 from judging.rejudging import Wanted
 from tests import factories
-from tests.support.contests import send
-from tests.support.levels import first_in_gate
-from tests.support.reading import words
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import words
+from tests.support.scenes.contests import send
 
 pytestmark = pytest.mark.django_db(transaction=True)
 BY = "user:1"

@@ -20,9 +20,9 @@ from judging.senders import after_senders
 from judging.transactions import joint_transaction
 from runners.keys import new_id
 from tests import factories
-from tests.support.contests import program, send
-from tests.support.locks import in_own_session, no_deadlock, until_waiting
-from tests.support.reading import told, words
+from tests.support.jobs.locks import in_own_session, no_deadlock, until_waiting
+from tests.support.pages.reading import told, words
+from tests.support.scenes.contests import program, send
 
 pytestmark = pytest.mark.django_db(transaction=True)
 BY = "user:1"

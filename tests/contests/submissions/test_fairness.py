@@ -13,9 +13,9 @@ from judging.queue import ClaimedJob, Report
 from judging.rules.states import Priority
 from runners.models import Runner
 from tests import factories
-from tests.support.contests import Contest, at_once, participant, program, send
-from tests.support.ledger import equal
-from tests.support.open_forms import OpenForm
+from tests.support.jobs.ledger import equal
+from tests.support.pages.open_forms import OpenForm
+from tests.support.scenes.contests import Contest, at_once, participant, program, send
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -21,10 +21,10 @@ from judging.queue import Report
 from judging.rules.states import Priority
 from tests import factories
 from tests.factories import RoundFactory
-from tests.support.contests import PASSWORD, program, send
-from tests.support.levels import first_in_gate
-from tests.support.live_server import Server
-from tests.support.reading import told, words
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import told, words
+from tests.support.scenes.contests import PASSWORD, program, send
+from tests.support.servers.live_server import Server
 
 pytestmark = pytest.mark.django_db(transaction=True)
 SUBMISSIONS = "/admin/judging/submission/"

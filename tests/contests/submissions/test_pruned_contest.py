@@ -15,10 +15,10 @@ from judging import queue
 from judging.files import run_outputs
 from judging.models import Attachment, Job, LeaseToken, Outcome, StoredFile, Submission
 from tests import factories
-from tests.support.contests import send
-from tests.support.ledger import damage, diverged, equal, rewrite
-from tests.support.queue import ACCEPTED, BROKEN, report
-from tests.support.reading import words
+from tests.support.jobs.ledger import damage, diverged, equal, rewrite
+from tests.support.jobs.queue import ACCEPTED, BROKEN, report
+from tests.support.pages.reading import words
+from tests.support.scenes.contests import send
 
 OPERATOR = {"by": "user:1", "reason": "new tests"}
 DETAILS = json.dumps({"tests": [{"no": 1, "status": "OK", "timeMs": 417, "group": "sample"}]}).encode()

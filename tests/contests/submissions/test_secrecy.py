@@ -7,11 +7,11 @@ from uuid import UUID
 
 import pytest
 
-from contests.access import Access, Role
 from contests.models import Activity, Assignment, ContestOptions, SubmissionKind
-from contests.secrecy import Secrecy, Sight, contested_parts, is_contested
 from contests.standings import Scoring
 from contests.standings.timetable import Part, Timetable, Window
+from contests.visibility.access import Access, Role
+from contests.visibility.secrecy import Secrecy, Sight, contested_parts, is_contested
 from judging.models import Job, Result
 from judging.rules.states import JobState
 

@@ -7,16 +7,16 @@ import pytest
 from django.core.management import CommandError, call_command
 from django.db import connection
 
-from contests.access import Role
 from contests.audited import TABLES
 from contests.models import ManualVerdict
+from contests.visibility.access import Role
 from judging import queue
 from judging.ledger.covered import CONFIGURATION
 from judging.models import Job, Lane, LedgerRecord
 from judging.queue.exclude import exclude, include
 from tests import factories
-from tests.support.ledger import damage
-from tests.support.reading import words
+from tests.support.jobs.ledger import damage
+from tests.support.pages.reading import words
 
 
 def test_the_reason_of_a_verdict_by_hand_is_recorded_and_audited_as_its_digest(cup):

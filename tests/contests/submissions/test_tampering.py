@@ -21,9 +21,9 @@ from judging.rejudging import Wanted
 from judging.sql import functions
 from tests import factories
 from tests.factories import ActivityFactory, RoundFactory
-from tests.support.contests import participant, send
-from tests.support.ledger import equal, past_the_triggers, role_of_application
-from tests.support.queue import ACCEPTED, WRONG
+from tests.support.jobs.ledger import equal, past_the_triggers, role_of_application
+from tests.support.jobs.queue import ACCEPTED, WRONG
+from tests.support.scenes.contests import participant, send
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

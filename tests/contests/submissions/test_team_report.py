@@ -6,17 +6,17 @@ from datetime import timedelta
 import pytest
 
 from config.shared.database import database_now
-from contests.access import Feedback
 from contests.models import ContestOptions, Participant
 from contests.problems import reported
 from contests.problems.statements.statement import UnitTests
-from contests.secrecy import OwnSubmissions
 from contests.submissions import feedback, team_report
+from contests.visibility.access import Feedback
+from contests.visibility.secrecy import OwnSubmissions
 from judging.errors import NotFound
 from judging.models import Lane, Problem
 from runners.agent.rules.named_tests import MEMBER
-from tests.support.parts import give_extra_time
-from tests.support.site import judged_with
+from tests.support.pages.site import judged_with
+from tests.support.scenes.parts import give_extra_time
 
 WRONG = "Wrong answer"
 TESTS = [

@@ -21,8 +21,8 @@ from judging.rules.subtasks import Subtask, identify
 from judging.transactions import one_transaction, remove_unused
 from runners.agent.packages import formats
 from tests import factories
-from tests.support.dropping import archive, problem
-from tests.support.reading import words
+from tests.support.pages.reading import words
+from tests.support.problems.dropping import archive, problem
 
 database = pytest.mark.django_db(transaction=True)
 

@@ -5,8 +5,8 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from config.shared.database import database_now
-from contests.access import Phase, ended_now, has_ended, has_started, started_now, window_of
 from contests.models import Activity, Round
+from contests.visibility.access import Phase, ended_now, has_ended, has_started, started_now, window_of
 from tests.factories import ActivityFactory
 
 pytestmark = pytest.mark.quick

@@ -13,9 +13,9 @@ from judging import files
 from judging.alerts.checks.missing_files import of_missing_files
 from judging.capacity.survey import Survey
 from judging.models import Installation, Maintenance
-from tests.support.operating import store_in
-from tests.support.sample_tasks import fail, lines, note_priority, read_file
-from tests.support.tasks import run_tasks, waiting_tasks
+from tests.support.harness.sample_tasks import fail, lines, note_priority, read_file
+from tests.support.harness.tasks import run_tasks, waiting_tasks
+from tests.support.servers.operating import store_in
 
 pytestmark = [pytest.mark.django_db, pytest.mark.quick]
 

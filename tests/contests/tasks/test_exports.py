@@ -9,17 +9,17 @@ import pytest
 from django.core.management import CommandError, call_command
 from django.db import connection
 
-from contests.access import Role
 from contests.admin.results import everything
 from contests.admin.submissions import background_export
-from contests.contest_api.admin import package as contest_package
+from contests.features.contest_api.admin import package as contest_package
 from contests.submissions import export_files
+from contests.visibility.access import Role
 from tests.factories import StaffFactory
-from tests.support.levels import first_in_gate
-from tests.support.operating import run
-from tests.support.reading import words
-from tests.support.site import logged_in
-from tests.support.tasks import run_tasks, waiting_tasks
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.tasks import run_tasks, waiting_tasks
+from tests.support.pages.reading import words
+from tests.support.pages.site import logged_in
+from tests.support.servers.operating import run
 
 EVERYTHING = "/admin/contest/cup/everything.zip"
 
@@ -60,6 +60,7 @@ def test_an_export_that_waited_through_an_upgrade_finds_its_moved_function(jury,
 
     with connection.cursor() as cursor:
         cursor.execute(import_module("contests.migrations.0060_convert_stored_texts").MOVED_EXPORT)
+        cursor.execute(import_module("contests.migrations.0087_moved_features").MOVED_EXPORTS)
     run_tasks()
 
     assert "contest.json" in files_of(jury.get(f"{package}?background=download"))

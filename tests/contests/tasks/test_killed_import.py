@@ -16,8 +16,8 @@ from contests.models import Assignment, Drop
 from contests.tasks.tables import rows
 from judging.models import Problem, ProblemVersion
 from tests.factories import ActivityFactory, UserFactory, logged_in
-from tests.support.dropping import archive, drop_from_page, problem, under
-from tests.support.live_server import PROJECT, Server
+from tests.support.problems.dropping import archive, drop_from_page, problem, under
+from tests.support.servers.live_server import PROJECT, Server
 
 pytestmark = pytest.mark.django_db(transaction=True)
 TITLES = ["Oak", "Elm", "Ash", "Fir"]

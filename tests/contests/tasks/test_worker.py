@@ -12,9 +12,9 @@ from django.db import connection
 
 from contests.tasks.tables import rows
 from judging.models import Installation, Maintenance
-from tests.support.live_server import PROJECT, Server
-from tests.support.patience import until
-from tests.support.sample_tasks import fail, lines, note_priority, wait_for_file
+from tests.support.harness.patience import until
+from tests.support.harness.sample_tasks import fail, lines, note_priority, wait_for_file
+from tests.support.servers.live_server import PROJECT, Server
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -7,7 +7,7 @@ from judging import queue
 from judging.ledger.audit import Scope, audit, shown
 from judging.models import Audit, AuditResult, AuditScope, Lane, Result
 from tests import factories
-from tests.support.reading import attributes, links, words
+from tests.support.pages.reading import attributes, links, words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LATE = "The audit log was not checked since the last verdicts."

@@ -8,7 +8,7 @@ from judging import queue
 from judging.queue.runners.blame import blamed_problems, blamed_runners, recent_leases
 from judging.rules.blame import EndedLease
 from tests import factories
-from tests.support.reading import attributes, words
+from tests.support.pages.reading import attributes, words
 
 pytestmark = pytest.mark.django_db
 

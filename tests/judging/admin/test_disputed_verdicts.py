@@ -9,8 +9,8 @@ from judging.models import LedgerRecord, Result, Submission
 from runners.agent.running import RUN_TYPE
 from runners.models import Runner
 from tests import factories
-from tests.support.queue import report
-from tests.support.reading import texts, words
+from tests.support.jobs.queue import report
+from tests.support.pages.reading import texts, words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LOG = "/admin/judging/ledgerrecord/"

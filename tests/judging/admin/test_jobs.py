@@ -13,8 +13,8 @@ from judging.errors import Refusal
 from judging.ledger.reasons import readable_data
 from judging.models import Job, LeaseToken, LedgerRecord
 from tests import factories
-from tests.support.queue import renew, report
-from tests.support.reading import elements, links, told, words
+from tests.support.jobs.queue import renew, report
+from tests.support.pages.reading import elements, links, told, words
 
 pytestmark = pytest.mark.django_db
 JOBS = "/admin/judging/job/"

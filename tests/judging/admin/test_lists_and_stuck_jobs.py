@@ -18,11 +18,11 @@ from judging.alerts.watch import note_alerts
 from judging.models import AlertPeriod, Incident, Job
 from runners.models import Runner
 from tests import factories
-from tests.support.fleets import Fleet
-from tests.support.open_forms import OpenForm
-from tests.support.queue import claimed, renew, report
-from tests.support.reading import links, texts, told, words
-from tests.support.three_pools import ThreePools
+from tests.support.jobs.fleets import Fleet
+from tests.support.jobs.queue import claimed, renew, report
+from tests.support.jobs.three_pools import ThreePools
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import links, texts, told, words
 
 JOBS, RUNNERS = "/admin/judging/job/", "/admin/runners/runner/"
 

@@ -8,9 +8,9 @@ from judging import queue
 from judging.models import Installation, Job, Lane, Maintenance
 from runners.models import Runner
 from tests import factories
-from tests.support.levels import first_in_gate
-from tests.support.protocol import Api
-from tests.support.reading import links, told, words
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs.protocol import Api
+from tests.support.pages.reading import links, told, words
 
 pytestmark = pytest.mark.django_db
 PAGE = "/admin/judging/installation/"

@@ -8,7 +8,7 @@ from judging.admin import priorities
 from judging.ledger.reasons import readable_data
 from judging.models import Job, LedgerRecord
 from tests import factories
-from tests.support.reading import told, words
+from tests.support.pages.reading import told, words
 
 pytestmark = pytest.mark.django_db
 LIST = "/admin/judging/job/"

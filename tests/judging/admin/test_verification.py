@@ -23,8 +23,8 @@ from judging.rules.states import Priority
 from judging.verification import checker_trial, wrong_programs
 from tests import factories
 from tests.factories import OperatorFactory, OrganizationFactory, ProblemVersionFactory
-from tests.support.levels import first_in_gate
-from tests.support.reading import elements, words
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import elements, words
 
 pytestmark = pytest.mark.django_db
 CONFIG = "limits: {timeMs: 1000, memoryBytes: 67108864}\ngroups: [{group: 1, points: 1}]\n"

@@ -5,9 +5,9 @@ from django.core.management import call_command
 
 from runners.models import Runner
 from tests import factories
-from tests.support.alert_receiver import receiving
-from tests.support.machines import reference_runner
-from tests.support.operating import own_storage
+from tests.support.jobs.machines import reference_runner
+from tests.support.servers.operating import own_storage
+from tests.support.services.alert_receiver import receiving
 
 __all__ = ["own_storage"]
 

@@ -6,7 +6,7 @@ import pytest
 from django.core import checks
 from django.test import Client
 
-from config.doctor.judging import check_judging
+from config.operations.doctor.judging import check_judging
 from config.shared.database import database_now
 from contests.models import Activity, ContestOptions, PersonalTime, Round
 from contests.pools.routing import retag_activity, retag_round
@@ -20,13 +20,13 @@ from judging.queue.claim import waits_for
 from judging.rules.states import Priority
 from runners.models import Runner
 from tests import factories
-from tests.support.fleets import Fleet, metric
-from tests.support.levels import first_in_gate
-from tests.support.machines import FULL, alerts, describe, fall_silent, reference_runner, send
-from tests.support.open_forms import OpenForm
-from tests.support.queue import report
-from tests.support.reading import links, texts, words
-from tests.support.runs import SUM
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs.fleets import Fleet, metric
+from tests.support.jobs.machines import FULL, alerts, describe, fall_silent, reference_runner, send
+from tests.support.jobs.queue import report
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import links, texts, words
+from tests.support.scenes.runs import SUM
 
 NOT_CONNECTED = "Programming 1 cannot be judged. hall-1 is not connected, and the pool default has no other runner for it."
 

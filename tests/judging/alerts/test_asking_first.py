@@ -11,11 +11,11 @@ from judging.models import Lane, LedgerRecord
 from runners.models import Pool, Runner
 from runners.registration import note_pools
 from tests import factories
-from tests.support.fleets import Fleet
-from tests.support.levels import first_in_gate
-from tests.support.machines import FULL, fall_silent, reference_runner, send
-from tests.support.open_forms import OpenForm
-from tests.support.reading import words
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs.fleets import Fleet
+from tests.support.jobs.machines import FULL, fall_silent, reference_runner, send
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import words
 
 PASSWORD = "a long pass phrase"
 STRANDED = "No runner would be left to judge Programming 1."

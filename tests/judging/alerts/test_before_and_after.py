@@ -16,13 +16,13 @@ from judging.models import AlertPeriod, Lane
 from judging.queue.runners.loans import return_loans
 from runners.models import Loan, Pool, lent_to
 from tests import factories
-from tests.support.colleagues import accepting, invite
-from tests.support.fleets import Fleet
-from tests.support.open_forms import OpenForm
-from tests.support.pool_steps import UNSAFE, alerts, judge, lend, move, runners, wait
-from tests.support.queue import claimed, renew, report
-from tests.support.reading import links, texts, told, words
-from tests.support.three_pools import ThreePools
+from tests.support.jobs.fleets import Fleet
+from tests.support.jobs.pool_steps import UNSAFE, alerts, judge, lend, move, runners, wait
+from tests.support.jobs.queue import claimed, renew, report
+from tests.support.jobs.three_pools import ThreePools
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import links, texts, told, words
+from tests.support.scenes.colleagues import accepting, invite
 
 JUNIORS = "/admin/contest/juniors/"
 FORECAST = "/api/v1/activities/juniors/judging"

@@ -18,9 +18,9 @@ from judging.periodic.run import run_periodic, sweep_if_due
 from runners import channel_keys
 from runners.models import ChannelKey, Runner
 from runners.silence import is_silent
-from tests.support.fleets import Fleet
-from tests.support.machines import FULL, describe, reference_runner, send
-from tests.support.queue import BROKEN, claimed, report
+from tests.support.jobs.fleets import Fleet
+from tests.support.jobs.machines import FULL, describe, reference_runner, send
+from tests.support.jobs.queue import BROKEN, claimed, report
 
 AHEAD = 30
 

@@ -12,9 +12,9 @@ from django.core.management import CommandError, call_command
 from django.db import connection
 from django.test import Client
 
+from config.operations.standalone import parts
+from config.operations.standalone.needless_jobs import is_needless
 from config.shared.registry import PERIODIC, Every
-from config.standalone import parts
-from config.standalone.needless_jobs import is_needless
 from judging import queue
 from judging.alerts.checks.queue import of_the_ledger, of_the_reaper
 from judging.alerts.checks.servers import note_server
@@ -29,10 +29,10 @@ from judging.periodic import run as periodic
 from judging.queue.background.batches import each_safely
 from runners.models import Runner
 from tests import factories
-from tests.support.machines import send
-from tests.support.patience import until
-from tests.support.queue import report
-from tests.support.reading import texts, words
+from tests.support.harness.patience import until
+from tests.support.jobs.machines import send
+from tests.support.jobs.queue import report
+from tests.support.pages.reading import texts, words
 
 LEASES = "ending expired leases"
 STOPPED = "Programming 1 cannot be judged"

@@ -27,12 +27,12 @@ from judging.rules.states import Priority
 from runners.models import Pool, Runner
 from runners.registration import note_pools
 from tests import factories
-from tests.support.fleets import Fleet
-from tests.support.machines import describe, fall_silent, reference_runner, send
-from tests.support.open_forms import OpenForm
-from tests.support.queue import BROKEN, claimed, report
-from tests.support.reading import texts, words
-from tests.support.tokens import program_of
+from tests.support.apis.tokens import program_of
+from tests.support.jobs.fleets import Fleet
+from tests.support.jobs.machines import describe, fall_silent, reference_runner, send
+from tests.support.jobs.queue import BROKEN, claimed, report
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import texts, words
 
 HELPS = "The fallback pool spare judges meanwhile."
 GCC_12, GCC_13 = {"versions": {"cpp": "g++ 12"}}, {"versions": {"cpp": "g++ 13"}}

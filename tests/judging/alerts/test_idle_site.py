@@ -12,9 +12,9 @@ from django.utils import timezone
 from psycopg.errors import LockNotAvailable
 
 from config.shared.registry import Every, Periodic
+from contests.features.webhooks.sender import Sender
 from contests.tasks.tables import rows
 from contests.tasks.worker import Worker
-from contests.webhooks.sender import Sender
 from judging import queue
 from judging.alerts.watch import note_alerts
 from judging.models import Installation, Job, Maintenance, Problem
@@ -22,7 +22,7 @@ from judging.periodic import idle_steps, run
 from judging.periodic.idle_steps import IdleSteps
 from runners.models import Runner, RunnerState
 from tests import factories
-from tests.support.sample_tasks import note_priority
+from tests.support.harness.sample_tasks import note_priority
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

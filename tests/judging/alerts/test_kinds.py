@@ -24,10 +24,10 @@ from judging.models import present_version
 from judging.rules.job_needs import JobNeeds
 from runners.agent.packages.features import FEATURES
 from runners.models import Runner
-from tests.support.fleets import Fleet
-from tests.support.ledger import damage
-from tests.support.machines import FULL, describe, send
-from tests.support.tokens import program_of
+from tests.support.apis.tokens import program_of
+from tests.support.jobs.fleets import Fleet
+from tests.support.jobs.ledger import damage
+from tests.support.jobs.machines import FULL, describe, send
 
 # A runner must not fall silent between two answers.
 pytestmark = pytest.mark.usefixtures("still_clock")

@@ -11,10 +11,10 @@ from judging.models import Job, LeaseToken, Problem
 from judging.queue import Nothing
 from judging.queue.claim import waits_for
 from runners.models import Runner
-from tests.support import ledger
-from tests.support.fleets import Fleet, demand
-from tests.support.machines import alerts, describe, fall_silent, reference_runner, send
-from tests.support.reading import words
+from tests.support.jobs import ledger
+from tests.support.jobs.fleets import Fleet, demand
+from tests.support.jobs.machines import alerts, describe, fall_silent, reference_runner, send
+from tests.support.pages.reading import words
 
 MIB = 1 << 20
 REASON = "The runner is short of memory."

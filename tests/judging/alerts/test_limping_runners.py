@@ -7,10 +7,10 @@ from judging.models import Job, present_version
 from judging.queue import Nothing
 from runners.models import Runner
 from tests import factories
-from tests.support import ledger
-from tests.support.levels import first_in_gate
-from tests.support.machines import alerts, describe, reference_runner, send
-from tests.support.runs import SUM
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs import ledger
+from tests.support.jobs.machines import alerts, describe, reference_runner, send
+from tests.support.scenes.runs import SUM
 
 SHORT = "It has 150 MB of memory. Give it 300 MB."
 

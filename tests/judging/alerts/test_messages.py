@@ -9,7 +9,7 @@ from judging.alerts.messages import message_of
 from judging.alerts.news import Ending, News
 from judging.alerts.receivers import Address, Message, Reached
 from judging.models import AlertFacts, Incident
-from tests.support.alert_receiver import receiving
+from tests.support.services.alert_receiver import receiving
 
 pytestmark = pytest.mark.quick
 

@@ -11,15 +11,15 @@ from django.test import Client
 from django.test.utils import CaptureQueriesContext
 from prometheus_client.parser import text_string_to_metric_families
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from judging import queue
 from tests import factories
-from tests.support import needs
-from tests.support.ledger import damage, diverged, equal
-from tests.support.queue import renew, report
-from tests.support.releases import using
-from tests.support.sample_tasks import fail, note_priority
-from tests.support.tasks import run_tasks
+from tests.support.harness import needs
+from tests.support.harness.sample_tasks import fail, note_priority
+from tests.support.harness.tasks import run_tasks
+from tests.support.jobs.ledger import damage, diverged, equal
+from tests.support.jobs.queue import renew, report
+from tests.support.servers.releases import using
 
 pytestmark = pytest.mark.django_db(transaction=True)
 RULES = PROJECT / "config/deploy/alerts.yml"

@@ -17,12 +17,12 @@ from judging.capacity.survey import Survey
 from judging.models import Incident
 from runners.models import Pool, Runner
 from tests import factories
-from tests.support.fleets import Fleet
-from tests.support.open_forms import OpenForm
-from tests.support.pool_steps import UNSAFE, alerts, judge, lend, move, runners
-from tests.support.queue import claimed
-from tests.support.reading import links, texts, words
-from tests.support.three_pools import ThreePools
+from tests.support.jobs.fleets import Fleet
+from tests.support.jobs.pool_steps import UNSAFE, alerts, judge, lend, move, runners
+from tests.support.jobs.queue import claimed
+from tests.support.jobs.three_pools import ThreePools
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import links, texts, words
 
 SENIORS = "/admin/contest/seniors/"
 

@@ -11,8 +11,8 @@ from runners.agent.worker.loop import Habits
 from runners.models import Runner, RunnerState
 from runners.registration import note_pools
 from tests import factories
-from tests.support.ledger import equal
-from tests.support.queue import BROKEN, report
+from tests.support.jobs.ledger import equal
+from tests.support.jobs.queue import BROKEN, report
 
 STEP = timedelta(seconds=10)
 JOB = timedelta(seconds=70)

@@ -16,9 +16,9 @@ from judging.rules.states import Priority
 from runners.models import Runner
 from runners.registration import note_pools
 from tests import factories
-from tests.support.events import Event, numbered_runner
-from tests.support.queue import OPERATOR, claimed, report, stored
-from tests.support.reading import words
+from tests.support.jobs.events import Event, numbered_runner
+from tests.support.jobs.queue import OPERATOR, claimed, report, stored
+from tests.support.pages.reading import words
 
 TAKES = 50
 

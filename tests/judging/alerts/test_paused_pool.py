@@ -2,10 +2,10 @@
 
 import pytest
 
-from contests.access import Feedback
 from contests.models import ContestOptions
 from contests.models.options import ContestKind
 from contests.pools import reservation, routing
+from contests.visibility.access import Feedback
 from judging import queue
 from judging.alerts.current import current_alerts
 from judging.capacity import waits
@@ -16,10 +16,10 @@ from judging.queue.runners.fallbacks import name_fallback
 from judging.queue.runners.pools import pause_pool, resume_pool
 from runners.models import Pool
 from tests import factories
-from tests.support.open_forms import OpenForm
-from tests.support.pool_steps import judge, move, runners, wait
-from tests.support.reading import links, words
-from tests.support.three_pools import ThreePools
+from tests.support.jobs.pool_steps import judge, move, runners, wait
+from tests.support.jobs.three_pools import ThreePools
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import links, words
 
 
 @pytest.fixture

@@ -14,7 +14,7 @@ from judging.alerts.watch import watch
 from judging.models import Incident, Installation, Receiver
 from judging.queue.runners.fallbacks import name_fallback
 from runners.models import Runner
-from tests.support.machines import reference_runner
+from tests.support.jobs.machines import reference_runner
 
 upgrade = import_module("judging.migrations.0039_alert_facts")
 CONTEST = "0198a4d2-7c1e-7b32-9d55-0123456789ab"

@@ -19,13 +19,13 @@ from judging.queue.runners.fallbacks import name_fallback
 from judging.rules.states import Priority
 from runners.models import Pool, Runner
 from tests import factories
-from tests.support.colleagues import accepting, invite
-from tests.support.fleets import Fleet
-from tests.support.open_forms import OpenForm
-from tests.support.pool_steps import UNSAFE, alerts, judge, lend, move, runners
-from tests.support.queue import claimed
-from tests.support.reading import elements, links, texts, told, words
-from tests.support.three_pools import ThreePools
+from tests.support.jobs.fleets import Fleet
+from tests.support.jobs.pool_steps import UNSAFE, alerts, judge, lend, move, runners
+from tests.support.jobs.queue import claimed
+from tests.support.jobs.three_pools import ThreePools
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import elements, links, texts, told, words
+from tests.support.scenes.colleagues import accepting, invite
 
 SENIORS, JUNIORS = "/admin/contest/seniors/", "/admin/contest/juniors/"
 FINE, SHORT, BEHIND, STOPPED = Level

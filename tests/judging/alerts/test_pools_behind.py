@@ -19,11 +19,11 @@ from judging.models import Job, Lane
 from judging.rules.states import Priority
 from runners.models import Runner
 from tests import factories
-from tests.support.colleagues import accepting, invite
-from tests.support.fleets import Fleet, metric
-from tests.support.open_forms import OpenForm
-from tests.support.reading import attributes, links, texts, words
-from tests.support.three_pools import ThreePools
+from tests.support.jobs.fleets import Fleet, metric
+from tests.support.jobs.three_pools import ThreePools
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import attributes, links, texts, words
+from tests.support.scenes.colleagues import accepting, invite
 
 SPARES = Runner.objects.filter(name__startswith="spare")
 

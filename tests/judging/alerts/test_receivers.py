@@ -5,18 +5,18 @@ import threading
 import pytest
 from django.db import connection
 
-from config.doctor.judging import check_judging
+from config.operations.doctor.judging import check_judging
 from contests.models import Activity
 from judging import queue
 from judging.alerts import receivers, terminal
 from judging.alerts.receivers import Address, Reached
 from judging.alerts.watch import note_alerts, tell_receivers
 from judging.models import Maintenance, Receiver
-from tests.support.alert_receiver import receiving
-from tests.support.machines import FULL, alerts, describe, fall_silent
-from tests.support.open_forms import OpenForm
-from tests.support.patience import until
-from tests.support.reading import texts, words
+from tests.support.harness.patience import until
+from tests.support.jobs.machines import FULL, alerts, describe, fall_silent
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import texts, words
+from tests.support.services.alert_receiver import receiving
 
 
 @pytest.mark.exhaustive

@@ -11,10 +11,10 @@ import pytest
 from django.core.management import CommandError, call_command
 from django.test import Client
 
-from config import disk
-from config.backup import stored
 from config.db_backend import availability
-from config.doctor.judging import check_judging
+from config.operations import disk
+from config.operations.backup import stored
+from config.operations.doctor.judging import check_judging
 from contests.tasks import status
 from contests.tasks.tables import rows
 from contests.tasks.worker import Worker
@@ -23,8 +23,8 @@ from judging.alerts.checks import servers as server_alerts
 from judging.alerts.watch import tell_receivers, watch
 from judging.errors import StorageUnavailable
 from judging.files import uploads
-from tests.support.machines import alerts, fall_silent
-from tests.support.operating import store_in
+from tests.support.jobs.machines import alerts, fall_silent
+from tests.support.servers.operating import store_in
 
 UPTIME_CHECK = "/api/v1/health/judging"
 

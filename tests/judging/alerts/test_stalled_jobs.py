@@ -5,8 +5,8 @@ import pytest
 from judging import queue
 from judging.alerts.current import current_alerts
 from judging.rules.states import Priority
-from tests.support.queue import claimed, renew, report
-from tests.support.versions import other_problem, our_runner
+from tests.support.jobs.queue import claimed, renew, report
+from tests.support.jobs.versions import other_problem, our_runner
 
 
 @pytest.fixture

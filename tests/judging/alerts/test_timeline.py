@@ -17,10 +17,10 @@ from judging.alerts.watch import note_alerts
 from judging.models import AlertPeriod, Installation, LeaseToken
 from runners.models import Pool, Runner
 from tests import factories
-from tests.support.open_forms import OpenForm
-from tests.support.queue import claimed, report
-from tests.support.reading import texts, words
-from tests.support.three_pools import ThreePools
+from tests.support.jobs.queue import claimed, report
+from tests.support.jobs.three_pools import ThreePools
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import texts, words
 
 SENIORS = "/admin/contest/seniors/"
 

@@ -7,7 +7,7 @@ from uuid import UUID
 
 import pytest
 
-from config.doctor.judging import check_judging
+from config.operations.doctor.judging import check_judging
 from judging import queue
 from judging.alerts import receivers
 from judging.alerts.current import SOURCES, UNCHECKED, declared_kinds
@@ -18,10 +18,10 @@ from judging.models import Job
 from judging.queue import Report
 from runners.models import Runner
 from tests import factories
-from tests.support.alert_receiver import receiving
-from tests.support.machines import FULL, describe, reference_runner, send
-from tests.support.queue import report
-from tests.support.reading import texts
+from tests.support.jobs.machines import FULL, describe, reference_runner, send
+from tests.support.jobs.queue import report
+from tests.support.pages.reading import texts
+from tests.support.services.alert_receiver import receiving
 
 FAULT = re.compile(r"lab-\d+ is unwell|given up|Judge error|cannot be judged|judged again")
 GIVEN_UP, STOPPED = "given up", "cannot be judged"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from judging.alerts.current import declared_kinds, kind_named
 from judging.alerts.messages import message_of
 from judging.alerts.news import News

@@ -5,7 +5,7 @@ from django.conf import settings as django_settings
 
 from tests import factories
 from tests.factories import Box
-from tests.support.protocol import Api
+from tests.support.jobs.protocol import Api
 
 
 @pytest.fixture(autouse=True)

@@ -6,7 +6,7 @@ from django.core.files.base import ContentFile
 
 from judging.files.locked import collecting_locked_files
 from judging.files.s3 import BucketStorage
-from tests.support.bucket import serving_bucket
+from tests.support.services.bucket import serving_bucket
 
 RETAINED = {"x-amz-object-lock-retain-until-date": "2099-03-01T12:30:00Z"}
 

@@ -9,7 +9,7 @@ from judging import queue
 from judging.models import Job, Maintenance
 from judging.notify import Poll
 from tests import factories
-from tests.support.protocol import refused
+from tests.support.jobs.protocol import refused
 
 pytestmark = pytest.mark.quick
 

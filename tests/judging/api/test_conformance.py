@@ -7,7 +7,7 @@ from schemathesis.checks import not_a_server_error
 from schemathesis.specs.openapi.checks import response_schema_conformance, status_code_conformance
 
 from config.wsgi import application
-from tests.support.conformance import ids_of_their_own
+from tests.support.apis.conformance import ids_of_their_own
 
 pytest_plugins = ["schemathesis.pytest.plugin"]
 pytestmark = ids_of_their_own

@@ -7,7 +7,7 @@ import pytest
 from judging import queue
 from judging.models import Job
 from tests import factories
-from tests.support.protocol import refused
+from tests.support.jobs.protocol import refused
 
 
 def go_to(clock, told: dict, *, seconds: int) -> None:

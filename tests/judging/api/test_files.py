@@ -15,7 +15,7 @@ from judging.files import blob_name
 from judging.files.presence import MARKER
 from judging.models import Attachment, Job, RunnerAttachment, StoredFile
 from tests import factories
-from tests.support.protocol import refused
+from tests.support.jobs.protocol import refused
 
 UPLOADS = "runner/files"
 BOUNDARY = "multipart/form-data; boundary=x"

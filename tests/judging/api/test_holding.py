@@ -9,8 +9,8 @@ from judging import queue
 from judging.models import Job, LedgerRecord
 from judging.queue.finished_tests import at_test, stored_runs
 from tests import factories
-from tests.support.meeting import in_threads, thread_locked
-from tests.support.protocol import refused
+from tests.support.jobs.meeting import in_threads, thread_locked
+from tests.support.jobs.protocol import refused
 
 pytestmark = pytest.mark.quick
 

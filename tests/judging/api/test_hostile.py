@@ -10,8 +10,8 @@ from hypothesis import strategies as st
 from config.wsgi import application as site
 from judging import json_documents
 from tests import factories
-from tests.support.levels import first_in_gate
-from tests.support.protocol import AN_ID, CALLS
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs.protocol import AN_ID, CALLS
 
 POSTS = [path for method, path in CALLS if method == "POST"]
 DEEP = b"[" * 200_000 + b"]" * 200_000

@@ -12,8 +12,8 @@ from rest_framework.throttling import ScopedRateThrottle
 from judging import queue
 from runners.models import Runner
 from tests import factories
-from tests.support.protocol import Api, refused
-from tests.support.reading import texts, words
+from tests.support.jobs.protocol import Api, refused
+from tests.support.pages.reading import texts, words
 
 pytestmark = pytest.mark.quick
 

@@ -18,9 +18,9 @@ from judging.models import Job, Maintenance
 from runners.models import BearerToken, Runner
 from tests import factories
 from tests.factories import Box, UserFactory
-from tests.support.live_server import CountingServer, Waiting
-from tests.support.operating import store_in
-from tests.support.patience import SOON, until
+from tests.support.harness.patience import SOON, until
+from tests.support.servers.live_server import CountingServer, Waiting
+from tests.support.servers.operating import store_in
 
 JSON = {"Content-Type": "application/json"}
 

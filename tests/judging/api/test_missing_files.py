@@ -22,7 +22,7 @@ from judging.queue.missing_files import give_up_missing
 from judging.rules.job import Illegal
 from judging.rules.states import RecordType
 from tests import factories
-from tests.support.protocol import refused
+from tests.support.jobs.protocol import refused
 
 DAMAGES = {
     "deleted": lambda path: path.unlink(),

@@ -8,7 +8,7 @@ from judging import queue
 from judging.api import errors
 from judging.models import Installation, Maintenance
 from tests import factories
-from tests.support.protocol import AN_ID, CALLS, Api, refused
+from tests.support.jobs.protocol import AN_ID, CALLS, Api, refused
 
 pytestmark = pytest.mark.quick
 

@@ -10,8 +10,8 @@ from judging import queue
 from judging.models import Attachment, Job, LeaseToken, Result
 from runners.models import Runner
 from tests import factories
-from tests.support.levels import first_in_gate
-from tests.support.protocol import refused
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs.protocol import refused
 
 pytestmark = pytest.mark.quick
 

@@ -11,7 +11,7 @@ from drf_spectacular.validation import validate_schema
 from judging import queue
 from judging.models import Maintenance
 from tests import factories
-from tests.support.protocol import CALLS
+from tests.support.jobs.protocol import CALLS
 
 OPERATIONS = {
     "GET /api/v1/health": "readHealth",

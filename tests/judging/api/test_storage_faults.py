@@ -15,13 +15,13 @@ from django.core.files.storage import FileSystemStorage
 from django.core.management import CommandError
 from django.db import connections
 
-from config import folders
-from config.doctor.storage import check_storage
+from config.launcher import folders
+from config.operations.doctor.storage import check_storage
 from config.shared.database import database_now
-from contests.access import Role
 from contests.admin.submissions.waiting import why
 from contests.importing.problems import State, drop
 from contests.problems.statements import contents
+from contests.visibility.access import Role
 from judging import files, queue
 from judging.alerts.checks.servers import STORAGE, of_servers
 from judging.alerts.watch import check_storage as periodic_check
@@ -34,10 +34,10 @@ from judging.files.presence import FOREIGN, MARKER, UNMARKED, UNREADABLE, why_aw
 from judging.models import Incident, Job, StorageMarker, StoredFile, present_version
 from judging.transactions import joint_transaction
 from tests import factories
-from tests.support import dropping
-from tests.support.bucket import serving_bucket
-from tests.support.operating import run, store_in
-from tests.support.runs import FETCH
+from tests.support.problems import dropping
+from tests.support.scenes.runs import FETCH
+from tests.support.servers.operating import run, store_in
+from tests.support.services.bucket import serving_bucket
 
 FORBIDDEN, MISSING, BROKEN = 403, 404, 500
 

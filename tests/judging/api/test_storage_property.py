@@ -16,7 +16,7 @@ from judging.files import blob_name, presence
 from judging.ledger.audit import audit
 from judging.models import AuditResult, Job, Result
 from tests import factories
-from tests.support.operating import store_in
+from tests.support.servers.operating import store_in
 
 SERVERS = ("first", "second")
 PACKAGE = b"PK package"

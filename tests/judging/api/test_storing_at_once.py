@@ -10,8 +10,8 @@ from judging import files
 from judging.files.blobs import remove_unless_referred_to
 from judging.models import StoredFile
 from judging.transactions import slow_transaction
-from tests.support.meeting import PATIENCE_SECONDS, in_threads, until_waiting
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.jobs.meeting import PATIENCE_SECONDS, in_threads, until_waiting
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("storage")]
 

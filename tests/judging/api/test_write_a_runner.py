@@ -10,13 +10,13 @@ from pathlib import Path
 
 import pytest
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from contests.demo.seed import seed
 from judging import queue
 from judging.models import Job, LedgerRecord
 from runners.models import Runner
-from tests.support import needs
-from tests.support.live_server import Server
+from tests.support.harness import needs
+from tests.support.servers.live_server import Server
 
 pytestmark = pytest.mark.django_db(transaction=True)
 PAGE = PROJECT / "docs/tutorials/write-a-runner.md"

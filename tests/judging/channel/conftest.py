@@ -10,9 +10,9 @@ from judging.files.images import IMAGE_TYPE
 from tests import factories
 from tests.factories import StaffFactory
 from tests.judging.channel.pushing import package
-from tests.support.channel import ChannelSite, Wire, is_quiet, serving
-from tests.support.own_runner import OwnRunner
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import ChannelSite, Wire, is_quiet, serving
+from tests.support.runner.own_runner import OwnRunner
 
 
 @pytest.fixture(scope="session")

@@ -8,7 +8,7 @@ import zipfile
 import httpx
 
 from judging.files.images.manifest import digest_of
-from tests.support.patience import ANSWER_SECONDS
+from tests.support.harness.patience import ANSWER_SECONDS
 
 
 @functools.cache  # a ZIP holds the time at which it was made

@@ -11,13 +11,13 @@ from contextlib import contextmanager, suppress
 
 import pytest
 
-from config import launch
+from config.launcher import launch
 from contests.demo.packages import package
 from judging import queue
 from runners.models import Runner, RunnerState, Transport
 from tests import factories
-from tests.support.channel import OPERATOR, free_port, serving, stored
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import OPERATOR, free_port, serving, stored
 
 RIGHT = b"import sys\nprint(sum(map(int, sys.stdin.read().split()[1:])))\n"
 SLOW = b"import time\ntime.sleep(2)\n" + RIGHT

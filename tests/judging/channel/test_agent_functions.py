@@ -8,10 +8,10 @@ import pytest
 from judging import queue
 from judging.models import Problem, Result
 from tests import factories
-from tests.support.channel import stored
-from tests.support.judging import is_running
-from tests.support.own_runner import processes_with, send
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import stored
+from tests.support.runner.judging import is_running
+from tests.support.runner.own_runner import processes_with, send
 
 pytestmark = pytest.mark.sandbox
 NAP = f"101.{os.getpid()}"

@@ -28,12 +28,12 @@ from runners.agent.sandbox.room import Room
 from runners.agent.worker.agent import Settings
 from runners.agent.worker.spool import Spool
 from runners.models import Pool
-from tests.support import needs
-from tests.support.channel import ACCEPTED, OPERATOR, stored
-from tests.support.images import SUM, image_problem
-from tests.support.judging import never
-from tests.support.own_runner import processes_with, send
-from tests.support.patience import until
+from tests.support.harness import needs
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import ACCEPTED, OPERATOR, stored
+from tests.support.runner.images import SUM, image_problem
+from tests.support.runner.judging import never
+from tests.support.runner.own_runner import processes_with, send
 
 pytestmark = pytest.mark.sandbox
 LOOP = "while :; do :; done"

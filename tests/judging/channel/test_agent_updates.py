@@ -14,7 +14,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from judging.channel.messages import Machine
 from judging.channel.updates import offer
 from runners.agent import VERSION
@@ -26,10 +26,10 @@ from runners.agent.updating.install import MAIN, install, require_safe_way
 from runners.models import Runner
 from runners.source_package import source_archive
 from tests import factories
-from tests.support.channel import free_port, serving
-from tests.support.judging import never
-from tests.support.own_runner import OwnRunner, send
-from tests.support.queue import stored
+from tests.support.jobs.channel import free_port, serving
+from tests.support.jobs.queue import stored
+from tests.support.runner.judging import never
+from tests.support.runner.own_runner import OwnRunner, send
 
 SITE = "https://judge.example"
 OLD = "0.6.9"

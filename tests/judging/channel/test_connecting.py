@@ -14,9 +14,9 @@ from judging.models import Thread
 from runners import authentication, channel_keys
 from runners.models import BearerToken, ChannelKey, Runner
 from tests import factories
-from tests.support.channel import ACCEPTED, OPERATOR, claimed_by, stored
-from tests.support.locks import until_waiting
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import ACCEPTED, OPERATOR, claimed_by, stored
+from tests.support.jobs.locks import until_waiting
 
 
 def refusal(channel_site, runner, **how):

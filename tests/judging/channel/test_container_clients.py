@@ -12,8 +12,8 @@ from judging.files.blobs import local_path
 from judging.models import Problem
 from runners.models import Pool, Runner
 from tests import factories
-from tests.support.channel import ACCEPTED, stored
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import ACCEPTED, stored
 
 NAMES = ["gpu_a100", "größe", "python 3.12", "GPU  (new)", "-x-", "...", "日本", "é" * 64, "a" * 63 + " b", "ﬁ" * 64]
 

@@ -7,7 +7,7 @@ import pytest
 from websockets.exceptions import InvalidStatus
 
 from tests import factories
-from tests.support.channel import ACCEPTED, claimed_by, stored
+from tests.support.jobs.channel import ACCEPTED, claimed_by, stored
 
 pytestmark = pytest.mark.django_db(transaction=True)
 DOCUMENTS: dict[str, dict[str, Any]] = {

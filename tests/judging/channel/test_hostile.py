@@ -14,10 +14,11 @@ from websockets.frames import Frame, Opcode
 from websockets.protocol import State
 from websockets.server import ServerProtocol
 
-from config.server.long_messages import LONGEST_FRAME, Frames, LongText
+from config.operations.server.long_messages import LONGEST_FRAME, Frames, LongText
 from judging.channel.messages import Heartbeat, read_file
 from tests import factories
-from tests.support.channel import (
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import (
     ACCEPTED,
     ChannelSite,
     Wire,
@@ -31,7 +32,6 @@ from tests.support.channel import (
     stored,
     workers,
 )
-from tests.support.patience import until
 
 
 def raw(wire: Wire, data: bytes) -> None:

@@ -24,7 +24,7 @@ from runners.keys import new_id
 from tests import factories
 from tests.factories import ProblemFactory, UserFactory
 from tests.judging.channel.pushing import a_manifest, ask, json_of, push_blob, put
-from tests.support.patience import ANSWER_SECONDS
+from tests.support.harness.patience import ANSWER_SECONDS
 
 DEEP = b'{"a":' * 100_000 + b"1" + b"}" * 100_000
 UNCLOSED = b"[]" * 200 + b'\\"' * 200_000

@@ -11,9 +11,9 @@ from judging.rules.run_output import Iteration
 from runners.agent.running import RUN_TYPE
 from tests import factories
 from tests.factories import StaffFactory, UserFactory, logged_in
-from tests.support.channel import claimed_by, outcome_of, token_of
-from tests.support.reading import words
-from tests.support.tokens import program_of
+from tests.support.apis.tokens import program_of
+from tests.support.jobs.channel import claimed_by, outcome_of, token_of
+from tests.support.pages.reading import words
 
 pytestmark = pytest.mark.quick
 

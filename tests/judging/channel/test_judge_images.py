@@ -16,7 +16,7 @@ from django.core.files.storage import default_storage
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from judging.channel import tokens
 from judging.files import blob_name, collect_unattached
 from judging.files.images import IMAGE_TYPE, job_image
@@ -24,10 +24,10 @@ from judging.files.images.manifest import digest_of
 from judging.models import ImageBlob, JudgeImage, ProblemVersion, StoredFile
 from tests import factories
 from tests.judging.channel.pushing import a_manifest, ask, package, push_blob, put
-from tests.support import needs
-from tests.support.channel import stored
-from tests.support.patience import ANSWER_SECONDS, until
-from tests.support.reading import words
+from tests.support.harness import needs
+from tests.support.harness.patience import ANSWER_SECONDS, until
+from tests.support.jobs.channel import stored
+from tests.support.pages.reading import words
 
 needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="needs root: the example changes its user")
 SUM = "read a b\necho $((a + b))\n"

@@ -16,7 +16,7 @@ from judging.rules.states import MOVES, JobState, RecordType
 from judging.rules.transitions import apply
 from runners import keys
 from tests import factories
-from tests.support.channel import claimed_by, outcome_of
+from tests.support.jobs.channel import claimed_by, outcome_of
 
 ACCEPTED = messages.document([Iteration(0, '{"verdict": "Accepted", "score": 3, "maxScore": 4}')])
 NOTHING = messages.document([])

@@ -8,8 +8,8 @@ from judging.files import run_outputs
 from judging.models import Outcome, Problem
 from judging.rules.run_output import Iteration
 from tests import factories
-from tests.support.channel import ACCEPTED, OPERATOR, outcome_of, stored
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import ACCEPTED, OPERATOR, outcome_of, stored
 
 LAPSED = 101
 """Seconds after which the lease of a job on the channel has run out."""

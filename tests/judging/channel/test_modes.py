@@ -11,8 +11,8 @@ from judging import queue
 from judging.models import Maintenance, Thread
 from runners.models import Pool, Runner
 from tests import factories
-from tests.support.channel import ACCEPTED, OPERATOR, stored
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import ACCEPTED, OPERATOR, stored
 
 BAD = [
     "no json",

@@ -9,7 +9,7 @@ from contextlib import ExitStack
 
 import pytest
 
-from config import launch
+from config.launcher import launch
 from contests.demo.packages import package
 from judging import queue
 from runners.agent.client.claim import Claim
@@ -23,9 +23,9 @@ from runners.agent.sandbox import BoxSettings, open_box
 from tests import factories
 from tests.judging.channel.pushing import ask
 from tests.runners.agent.icpc import legacy, written
-from tests.support.channel import ChannelSite, is_quiet, stored
-from tests.support.judging import zipped
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import ChannelSite, is_quiet, stored
+from tests.support.runner.judging import zipped
 
 STANDARD_IO = (factories.STANDARD_IO,)
 SUM = {

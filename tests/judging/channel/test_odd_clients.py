@@ -19,7 +19,8 @@ from judging.files.blobs import local_path
 from judging.models import Outcome, Thread
 from runners.models import ChannelKey, Runner, Transport
 from tests import factories
-from tests.support.channel import (
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import (
     ACCEPTED,
     OPERATOR,
     ChannelSite,
@@ -34,8 +35,7 @@ from tests.support.channel import (
     stored,
     workers,
 )
-from tests.support.locks import until_waiting
-from tests.support.patience import until
+from tests.support.jobs.locks import until_waiting
 
 MEGABYTE = 2**20
 LONGEST = 4 * MEGABYTE

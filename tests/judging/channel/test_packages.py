@@ -11,8 +11,8 @@ from judging import queue
 from judging.channel.oci_image import CONFIG
 from judging.files.images.manifest import digest_of
 from tests import factories
-from tests.support.channel import ACCEPTED, OPERATOR, stored
-from tests.support.patience import ANSWER_SECONDS, until
+from tests.support.harness.patience import ANSWER_SECONDS, until
+from tests.support.jobs.channel import ACCEPTED, OPERATOR, stored
 
 PACKAGE = b"PK a package of some bytes" * 1000
 

@@ -22,10 +22,10 @@ from judging.rules.run_output import Iteration
 from runners import channel_keys
 from runners.models import Runner
 from tests import factories
-from tests.support.channel import ACCEPTED, OPERATOR, ChannelSite, at_once, claimed_by, is_quiet, outcome_of, serving, stored
-from tests.support.ledger import equal
-from tests.support.locks import until_waiting
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import ACCEPTED, OPERATOR, ChannelSite, at_once, claimed_by, is_quiet, outcome_of, serving, stored
+from tests.support.jobs.ledger import equal
+from tests.support.jobs.locks import until_waiting
 
 LAPSED = 101
 OVER_LIMIT = 3661

@@ -9,8 +9,8 @@ import pytest
 from judging import queue
 from judging.models import Outcome
 from tests import factories
-from tests.support.channel import ACCEPTED, OPERATOR, ChannelSite, is_quiet, lines_at, serving, sockets, stored, workers
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import ACCEPTED, OPERATOR, ChannelSite, is_quiet, lines_at, serving, sockets, stored, workers
 
 
 @pytest.fixture(scope="module")

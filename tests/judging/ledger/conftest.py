@@ -5,7 +5,7 @@ from dataclasses import dataclass
 import pytest
 
 from judging.models import Job, Thread
-from tests.support.queue import ACCEPTED, BROKEN, OneProblem, claimed, release, renew, report
+from tests.support.jobs.queue import ACCEPTED, BROKEN, OneProblem, claimed, release, renew, report
 
 __all__ = ["OneProblem"]
 

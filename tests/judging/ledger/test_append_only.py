@@ -8,8 +8,8 @@ from django.db.models import F
 
 from judging.ledger.replay import Kind
 from judging.models import Job, LedgerRecord, Thread, ThreadSeal
-from tests.support.ledger import damage, diverged, equal, quoted_role, role_of_application
-from tests.support.levels import first_in_gate
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs.ledger import damage, diverged, equal, quoted_role, role_of_application
 
 pytestmark = pytest.mark.quick
 

@@ -14,8 +14,8 @@ from judging.ledger.replay import Kind
 from judging.models import AuditResult, Job, LedgerRecord
 from judging.queue.lock import lock_job
 from judging.queue.retention.baseline import baseline
-from tests.support.ledger import damage, diverged, equal, past_the_triggers
-from tests.support.queue import claimed, report
+from tests.support.jobs.ledger import damage, diverged, equal, past_the_triggers
+from tests.support.jobs.queue import claimed, report
 
 
 @pytest.fixture

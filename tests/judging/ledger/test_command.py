@@ -16,8 +16,8 @@ from judging.ledger.replay.__main__ import main as replay_file
 from judging.models import Audit, AuditScope, Job, Lane, LedgerRecord
 from judging.text import instant
 from tests.factories import ActivityFactory, OrganizationFactory, RoundFactory
-from tests.support.ledger import altered, damage, equal, records, rewrite
-from tests.support.queue import OPERATOR, claimed, report
+from tests.support.jobs.ledger import altered, damage, equal, records, rewrite
+from tests.support.jobs.queue import OPERATOR, claimed, report
 
 
 def run(*arguments: str) -> tuple[int, str]:

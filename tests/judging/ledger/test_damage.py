@@ -9,8 +9,8 @@ from judging.ledger.replay import Difference, Kind
 from judging.models import AuditResult, Job, Lane, LeaseToken, LedgerRecord, Result, Thread, Ticket
 from judging.queue import Report
 from tests.factories import LaneFactory
-from tests.support.ledger import altered, damage, diverged, equal, past_the_triggers, records, rewrite
-from tests.support.queue import claimed, report
+from tests.support.jobs.ledger import altered, damage, diverged, equal, past_the_triggers, records, rewrite
+from tests.support.jobs.queue import claimed, report
 
 NOBODY = "'00000000-0000-0000-0000-000000000001'"
 LONG_AGO = "'2026-01-01T00:00:00+00:00'"

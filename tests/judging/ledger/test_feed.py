@@ -9,9 +9,9 @@ from judging.errors import MalformedRequest
 from judging.ledger import feed
 from judging.ledger.feed import Cursor, CursorOutdated
 from judging.models import FeedEpoch, LedgerRecord
-from tests.support.ledger import damage, equal, past_the_triggers
-from tests.support.patience import until
-from tests.support.queue import claimed, report
+from tests.support.harness.patience import until
+from tests.support.jobs.ledger import damage, equal, past_the_triggers
+from tests.support.jobs.queue import claimed, report
 
 pytestmark = pytest.mark.quick
 

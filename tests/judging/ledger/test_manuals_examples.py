@@ -2,11 +2,11 @@
 
 import re
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from config.shared.database import database_now
 from judging import queue
 from tests import factories
-from tests.support.patience import until
+from tests.support.harness.patience import until
 
 
 def example(page, name):

@@ -10,8 +10,8 @@ from judging.ledger.audit.explain import history_of
 from judging.models import Job, LedgerRecord
 from judging.queue.lock import lock_job
 from judging.queue.refusals import MOST_PER_LEASE
-from tests.support.ledger import equal
-from tests.support.queue import ACCEPTED, BROKEN, WRONG, claimed, release, renew, report
+from tests.support.jobs.ledger import equal
+from tests.support.jobs.queue import ACCEPTED, BROKEN, WRONG, claimed, release, renew, report
 
 pytestmark = pytest.mark.quick
 

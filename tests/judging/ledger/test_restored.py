@@ -10,7 +10,7 @@ from judging.ledger.audit import Scope, audit
 from judging.ledger.audit.results import newest_mark, proof_of, shown
 from judging.models import Audit, AuditScope, Submission
 from judging.queue.exclude import exclude
-from tests.support.ledger import damage
+from tests.support.jobs.ledger import damage
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.quick]
 

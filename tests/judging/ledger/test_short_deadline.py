@@ -14,8 +14,8 @@ from judging import queue
 from judging.files.blobs import readable_by
 from judging.models import Job, LedgerRecord, ProblemVersion, Result
 from tests import factories
-from tests.support.ledger import equal, past_the_triggers
-from tests.support.queue import ACCEPTED, claimed
+from tests.support.jobs.ledger import equal, past_the_triggers
+from tests.support.jobs.queue import ACCEPTED, claimed
 
 pytestmark = pytest.mark.quick
 

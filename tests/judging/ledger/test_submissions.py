@@ -13,8 +13,8 @@ from judging.queue import SourceFile
 from judging.queue.exclude import ExclusionUnchanged, exclude, include
 from runners.keys import new_id
 from tests.factories import stored_file
-from tests.support.ledger import altered, another, columns_of, damage, diverged, equal
-from tests.support.queue import claimed
+from tests.support.jobs.ledger import altered, another, columns_of, damage, diverged, equal
+from tests.support.jobs.queue import claimed
 
 pytestmark = pytest.mark.quick
 

@@ -14,8 +14,8 @@ from judging.ledger.replay.export_file import LEDGER, read_record, read_sealed
 from judging.rules.states import RecordType
 from judging.rules.transitions import row_of
 from tests.judging.ledger.logs import THREAD, Log, job
-from tests.support.ledger import diverged, rewrite
-from tests.support.queue import claimed
+from tests.support.jobs.ledger import diverged, rewrite
+from tests.support.jobs.queue import claimed
 
 pytestmark = pytest.mark.quick
 

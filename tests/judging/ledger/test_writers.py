@@ -13,8 +13,8 @@ from judging.errors import Refusal
 from judging.ledger.audit import audit
 from judging.models import AuditResult, Job, LedgerRecord
 from judging.queue import ClaimedJob
-from tests.support.ledger import equal
-from tests.support.queue import ACCEPTED, BROKEN, OPERATOR, WRONG
+from tests.support.jobs.ledger import equal
+from tests.support.jobs.queue import ACCEPTED, BROKEN, OPERATOR, WRONG
 
 KEYS = ["a", "b", "c"]
 

@@ -16,8 +16,8 @@ from judging.rules.job import JobRow, Move
 from judging.rules.limits import Head, head_of
 from judging.rules.states import JobState, RecordType
 from judging.rules.transitions import apply
-from tests.support.ledger import equal, past_the_triggers
-from tests.support.queue import claimed, release, report, token_of
+from tests.support.jobs.ledger import equal, past_the_triggers
+from tests.support.jobs.queue import claimed, release, report, token_of
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

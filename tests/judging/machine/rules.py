@@ -19,7 +19,7 @@ from queue_contract.interface import CONTEST, JURY, PRACTICE, REJUDGE, URGENT, D
 from queue_contract.model.things import Thread
 from tests.judging.machine.progress import Progress, ask_both_sides, queued_jobs
 from tests.judging.machine.twins import Twins
-from tests.support.soundness import assert_sound
+from tests.support.jobs.soundness import assert_sound
 
 MOST_THREADS = 8
 """Open work of one example; fewer than a claim of ours looks (judging/queue/claim.py), so that it meets all that expired."""

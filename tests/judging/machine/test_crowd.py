@@ -19,8 +19,8 @@ from judging.queue.runners.operations import pause_runners, resume_runners, reta
 from queue_contract.interface import Client, Delivery, Id, Receipt, Refused
 from runners.models import Loan
 from tests.contract.postgres import PostgresStore
-from tests.support.locks import no_deadlock
-from tests.support.soundness import assert_sound
+from tests.support.jobs.locks import no_deadlock
+from tests.support.jobs.soundness import assert_sound
 
 CLIENTS = 8
 ORDINARY = {

@@ -4,7 +4,7 @@ import pytest
 
 from judging import queue
 from judging.errors import JobAdmitted, LeaseStale, MalformedRequest
-from tests.support.queue import claimed, release, stored
+from tests.support.jobs.queue import claimed, release, stored
 
 pytestmark = pytest.mark.quick
 

@@ -3,7 +3,7 @@
 import pytest
 
 from judging.notify import Judged, Work
-from tests.support.queue import claimed, report
+from tests.support.jobs.queue import claimed, report
 
 
 @pytest.mark.quick

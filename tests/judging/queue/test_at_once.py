@@ -18,12 +18,12 @@ from judging.rules.states import Priority
 from runners import registration
 from runners.models import Runner
 from tests.factories import ProblemFactory, ProblemVersionFactory
-from tests.support.database_limits import bounded
-from tests.support.ledger import equal
-from tests.support.locks import until_waiting
-from tests.support.meeting import in_threads, one_after_the_other
-from tests.support.queue import OPERATOR, OneProblem, claimed, report, stored
-from tests.support.verb_scenes import stands
+from tests.support.harness.database_limits import bounded
+from tests.support.jobs.ledger import equal
+from tests.support.jobs.locks import until_waiting
+from tests.support.jobs.meeting import in_threads, one_after_the_other
+from tests.support.jobs.queue import OPERATOR, OneProblem, claimed, report, stored
+from tests.support.jobs.verb_scenes import stands
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.quick]
 reap = importlib.import_module("judging.queue.reap")

@@ -12,8 +12,8 @@ from judging.models import LeaseToken
 from judging.queue import Nothing
 from judging.transactions import joint_transaction
 from runners.models import Runner
-from tests.support.locks import PATIENCE_SECONDS, in_own_session, until_waiting
-from tests.support.queue import BROKEN, OPERATOR, claimed, report
+from tests.support.jobs.locks import PATIENCE_SECONDS, in_own_session, until_waiting
+from tests.support.jobs.queue import BROKEN, OPERATOR, claimed, report
 
 
 @pytest.fixture

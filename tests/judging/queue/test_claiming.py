@@ -12,9 +12,9 @@ from judging.queue import Nothing
 from judging.transactions import joint_transaction
 from runners.keys import new_id
 from tests.factories import ActivityFactory, ProblemFactory, ProblemVersionFactory, RoundFactory
-from tests.support.locks import until_waiting
-from tests.support.meeting import in_threads
-from tests.support.queue import OPERATOR, claimed, release, report, stored
+from tests.support.jobs.locks import until_waiting
+from tests.support.jobs.meeting import in_threads
+from tests.support.jobs.queue import OPERATOR, claimed, release, report, stored
 
 pytestmark = pytest.mark.quick
 

@@ -6,10 +6,10 @@ from judging import queue, rejudging
 from judging.models import Job, RejudgingItem
 from judging.models.counting import counting_attempt
 from judging.queue import ClaimedJob
-from tests.support.levels import first_in_gate
-from tests.support.queue import OPERATOR, claimed, release, report, stored
-from tests.support.soundness import assert_sound
-from tests.support.versions import next_version, waiting_attempt
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs.queue import OPERATOR, claimed, release, report, stored
+from tests.support.jobs.soundness import assert_sound
+from tests.support.jobs.versions import next_version, waiting_attempt
 
 
 def hold(*receipts, **wanted):

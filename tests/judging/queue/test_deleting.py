@@ -7,7 +7,7 @@ from judging.errors import LeaseStale, NotFound
 from judging.models import Job, Result
 from judging.queue import delete as delete_module
 from runners.keys import new_id
-from tests.support.queue import OPERATOR, claimed, renew, report, stored
+from tests.support.jobs.queue import OPERATOR, claimed, renew, report, stored
 
 pytestmark = pytest.mark.quick
 

@@ -23,10 +23,10 @@ from runners.agent.running import RUN_TYPE
 from runners.models import Runner
 from runners.registration import note_pools
 from tests import factories
-from tests.support.ledger import equal, records
-from tests.support.plans import pages_read
-from tests.support.queue import BROKEN, claimed, release, report, stored
-from tests.support.reading import words
+from tests.support.jobs.ledger import equal, records
+from tests.support.jobs.plans import pages_read
+from tests.support.jobs.queue import BROKEN, claimed, release, report, stored
+from tests.support.pages.reading import words
 
 ACCEPTED = json.dumps({"results": [{"exit_code": 0, "stdout": '{"verdict": "Accepted"}'}]}).encode()
 BLANK = ACCEPTED.replace(b"Accepted", b" ")

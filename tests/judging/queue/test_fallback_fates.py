@@ -14,9 +14,9 @@ from judging.queue.reap import end_expired_leases
 from judging.queue.runners.blame import blamed_problems, recent_leases
 from runners.models import Runner
 from runners.registration import note_pools
-from tests.support.fleets import Fleet
-from tests.support.ledger import equal
-from tests.support.queue import BROKEN, release, report
+from tests.support.jobs.fleets import Fleet
+from tests.support.jobs.ledger import equal
+from tests.support.jobs.queue import BROKEN, release, report
 
 UNJUDGEABLE = Report(infrastructure_failure=True, unjudgeable=True, failure_reason="no compiler")
 TEAMS = 4

@@ -15,8 +15,8 @@ from judging.queue import reap
 from judging.queue.lock import lock_job, lock_thread
 from judging.rules.states import RecordType
 from judging.sql import functions
-from tests.support.locks import until_waiting
-from tests.support.queue import OPERATOR, claimed, renew, report, stored
+from tests.support.jobs.locks import until_waiting
+from tests.support.jobs.queue import OPERATOR, claimed, renew, report, stored
 
 pytestmark = pytest.mark.quick
 

@@ -12,8 +12,8 @@ from judging.queue import in_batches
 from judging.queue.exclude import include_all
 from judging.rules.states import RecordType
 from runners.keys import new_id
-from tests.support.ledger import equal
-from tests.support.queue import OPERATOR
+from tests.support.jobs.ledger import equal
+from tests.support.jobs.queue import OPERATOR
 
 
 def count_again(author):

@@ -10,7 +10,7 @@ from judging.models import Thread
 from judging.queue import Report
 from judging.rules.job_needs import JobNeeds
 from judging.sql import functions
-from tests.support.queue import claimed, report
+from tests.support.jobs.queue import claimed, report
 
 pytestmark = pytest.mark.django_db
 

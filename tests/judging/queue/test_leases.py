@@ -20,7 +20,7 @@ from judging.rules.states import JobState
 from runners import registration
 from runners.keys import new_id
 from runners.models import Runner
-from tests.support.queue import ACCEPTED, BROKEN, OPERATOR, WRONG, claimed, renew, report, stored, token_of
+from tests.support.jobs.queue import ACCEPTED, BROKEN, OPERATOR, WRONG, claimed, renew, report, stored, token_of
 
 pytestmark = pytest.mark.quick
 

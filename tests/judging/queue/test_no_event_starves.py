@@ -17,10 +17,10 @@ from judging.queue.lanes.idle import rest_lanes
 from judging.rules.states import Priority
 from runners.models import Runner
 from runners.registration import note_pools
-from tests.support.events import Event, numbered_runner
-from tests.support.ledger import equal
-from tests.support.levels import first_in_gate
-from tests.support.queue import OPERATOR, report
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs.events import Event, numbered_runner
+from tests.support.jobs.ledger import equal
+from tests.support.jobs.queue import OPERATOR, report
 
 migration = importlib.import_module("contests.migrations.0071_events_take_turns")
 

@@ -14,8 +14,8 @@ from judging import queue
 from judging.errors import JobStateWrong, LeaseStale, NotFound
 from judging.models import Job, Result, Submission
 from judging.queue import ClaimedJob
-from tests.support.queue import ACCEPTED, BROKEN, OPERATOR, OneProblem, claimed, release, report, stored
-from tests.support.soundness import assert_sound
+from tests.support.jobs.queue import ACCEPTED, BROKEN, OPERATOR, OneProblem, claimed, release, report, stored
+from tests.support.jobs.soundness import assert_sound
 
 pytestmark = pytest.mark.quick
 

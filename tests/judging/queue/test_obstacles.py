@@ -18,8 +18,8 @@ from judging.rules.failures import LEASE_RAN_OUT
 from runners.agent import PRODUCT
 from runners.models import Runner
 from runners.silence import is_silent
-from tests.support.queue import OPERATOR, claimed, stored
-from tests.support.versions import next_version, other_problem, our_runner, written_in
+from tests.support.jobs.queue import OPERATOR, claimed, stored
+from tests.support.jobs.versions import next_version, other_problem, our_runner, written_in
 
 LONG_AGO = {"last_seen_at": None}
 

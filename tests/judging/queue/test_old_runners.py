@@ -6,7 +6,7 @@ import pytest
 from django.core.management import call_command
 from django.urls import reverse
 
-from config.doctor.judging import check_judging
+from config.operations.doctor.judging import check_judging
 from judging import queue
 from judging.capacity import waits
 from judging.models import Job, Maintenance
@@ -15,9 +15,9 @@ from runners.agent.versions import numbers_of
 from runners.models import IS_UNWELL, Runner
 from runners.releases import OLDEST
 from tests import factories
-from tests.support.fleets import Fleet, demand
-from tests.support.machines import alerts, reference_runner
-from tests.support.reading import words
+from tests.support.jobs.fleets import Fleet, demand
+from tests.support.jobs.machines import alerts, reference_runner
+from tests.support.pages.reading import words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 NAMED = "Too old to get jobs: hall-1."

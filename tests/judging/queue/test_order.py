@@ -8,9 +8,9 @@ import pytest
 
 from judging.rules.states import Priority
 from runners.keys import new_id
-from tests.support.ledger import equal
-from tests.support.meeting import in_threads
-from tests.support.queue import claimed, report
+from tests.support.jobs.ledger import equal
+from tests.support.jobs.meeting import in_threads
+from tests.support.jobs.queue import claimed, report
 
 pytestmark = pytest.mark.quick
 

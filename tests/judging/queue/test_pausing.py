@@ -18,10 +18,10 @@ from judging.queue.runners.pools import pause_pool
 from runners.authentication import Bearer, seen
 from runners.models import Pool, Runner
 from tests import factories
-from tests.support.channel import outcome_of
-from tests.support.dialogs import filled
-from tests.support.queue import BROKEN, claimed, release, report
-from tests.support.reading import attributes
+from tests.support.jobs.channel import outcome_of
+from tests.support.jobs.queue import BROKEN, claimed, release, report
+from tests.support.pages.dialogs import filled
+from tests.support.pages.reading import attributes
 
 
 @pytest.fixture

@@ -11,7 +11,7 @@ from config.shared.database import prepared_cursor
 from judging import queue
 from judging.errors import LeaseStale, StorageBusy
 from judging.queue import Report
-from tests.support.queue import claimed, report
+from tests.support.jobs.queue import claimed, report
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

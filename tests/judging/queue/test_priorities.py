@@ -5,7 +5,7 @@ import pytest
 from judging import queue
 from judging.errors import JobStateWrong
 from judging.rules.states import Priority
-from tests.support.queue import OPERATOR, claimed, report
+from tests.support.jobs.queue import OPERATOR, claimed, report
 
 
 @pytest.mark.quick

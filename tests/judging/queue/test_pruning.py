@@ -6,7 +6,7 @@ import pytest
 
 from judging import queue
 from judging.models import Job, LeaseToken, LedgerRecord, Result, Submission, Ticket
-from tests.support.queue import claimed, release, report
+from tests.support.jobs.queue import claimed, release, report
 
 pytestmark = pytest.mark.quick
 

@@ -6,7 +6,7 @@ from judging.models import Attachment, LedgerRecord
 from judging.queue import Report
 from judging.queue.public_reasons import TOO_MUCH_OUTPUT, public_reason
 from tests import factories
-from tests.support.queue import claimed, report
+from tests.support.jobs.queue import claimed, report
 
 SECRET = "zebra4711"
 

@@ -14,9 +14,9 @@ from judging.queue import ClaimedJob, Nothing, Receipt, reap
 from judging.transactions import joint_transaction
 from runners.keys import new_id
 from tests.factories import ActivityFactory, RoundFactory
-from tests.support.locks import until_waiting
-from tests.support.meeting import in_threads, one_after_the_other, thread_locked
-from tests.support.queue import ACCEPTED, OPERATOR, WRONG, claimed, release, renew, report, stored
+from tests.support.jobs.locks import until_waiting
+from tests.support.jobs.meeting import in_threads, one_after_the_other, thread_locked
+from tests.support.jobs.queue import ACCEPTED, OPERATOR, WRONG, claimed, release, renew, report, stored
 
 
 def test_two_claims_at_one_thread_give_it_to_one(one_problem):

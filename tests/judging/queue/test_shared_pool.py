@@ -9,8 +9,8 @@ from statistics import median
 import pytest
 
 from judging import queue
-from tests.support.events import Event, numbered_runner
-from tests.support.queue import OPERATOR, claimed, report
+from tests.support.jobs.events import Event, numbered_runner
+from tests.support.jobs.queue import OPERATOR, claimed, report
 
 SUBMISSION, RUN, ENDLESS_LOOP = 4, 2, 60
 """Seconds on a runner of the usual speed."""

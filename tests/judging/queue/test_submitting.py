@@ -8,7 +8,7 @@ from judging.errors import KeyReused, NotFound, SubmissionBusy
 from judging.models import Job, Submission, SubmissionFile, Thread
 from judging.queue import SourceFile
 from runners.keys import new_id
-from tests.support.queue import claimed, report
+from tests.support.jobs.queue import claimed, report
 
 pytestmark = pytest.mark.quick
 

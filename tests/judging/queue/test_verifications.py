@@ -15,9 +15,9 @@ from judging.queue.channel.process_outcome import process
 from judging.rules.states import OPEN
 from judging.verification import Wanted
 from tests import factories
-from tests.support.meeting import in_threads
-from tests.support.queue import OPERATOR, claimed, report, token_of
-from tests.support.verb_scenes import OUTPUT
+from tests.support.jobs.meeting import in_threads
+from tests.support.jobs.queue import OPERATOR, claimed, report, token_of
+from tests.support.jobs.verb_scenes import OUTPUT
 
 pytestmark = pytest.mark.django_db(transaction=True)
 CONFIG = "limits: {timeMs: 1000, memoryBytes: 67108864}\ngroups: [{group: 1, points: 1}]\n"

@@ -10,9 +10,9 @@ from judging.models.counting import counting_attempt
 from judging.queue import Nothing
 from judging.rejudging import Wanted
 from judging.rules.states import Priority
-from tests.support.ledger import equal
-from tests.support.queue import OPERATOR, WRONG, claimed, holder, report, stored
-from tests.support.versions import generating, next_version, other_problem, our_runner, waiting_attempt
+from tests.support.jobs.ledger import equal
+from tests.support.jobs.queue import OPERATOR, WRONG, claimed, holder, report, stored
+from tests.support.jobs.versions import generating, next_version, other_problem, our_runner, waiting_attempt
 
 
 @pytest.fixture

@@ -30,7 +30,7 @@ from runners.compilers import compilers_in
 from runners.models import Runner, RunnerState
 from runners.registration import note_pools
 from tests import factories
-from tests.support.queue import OPERATOR, claimed, report
+from tests.support.jobs.queue import OPERATOR, claimed, report
 
 pytestmark = pytest.mark.django_db
 

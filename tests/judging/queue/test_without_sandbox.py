@@ -14,8 +14,8 @@ from judging.models import Job, Lane
 from judging.queue.claim import waits_for
 from runners.models import Runner
 from tests import factories
-from tests.support.pool_steps import UNSAFE
-from tests.support.runs import ADD
+from tests.support.jobs.pool_steps import UNSAFE
+from tests.support.scenes.runs import ADD
 
 WHY = "A runner without a sandbox judges no team, except in a trial run. Start laptop without --unsafe."
 

@@ -18,7 +18,7 @@ from runners.models import Pool, Runner
 from runners.registration import note_pools
 from tests import factories
 from tests.factories import ActivityFactory, OperatorFactory, RoundFactory, logged_in
-from tests.support.reading import attributes, elements, links, texts, told, words
+from tests.support.pages.reading import attributes, elements, links, texts, told, words
 
 pytestmark = pytest.mark.django_db
 RUNNERS = "/admin/runners/runner/"

@@ -10,8 +10,8 @@ from judging import queue
 from judging.alerts.current import current_alerts
 from runners.models import Runner, RunnerState
 from tests import factories
-from tests.support.open_forms import OpenForm
-from tests.support.reading import told, words
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import told, words
 
 HINT = "hall-1 may have been reinstalled: a new key with the same name waits for approval."
 PASSWORD = "a long password of the operator"

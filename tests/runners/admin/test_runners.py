@@ -13,8 +13,8 @@ from runners.errors import RunnerNotApproved
 from runners.models import Pool, Runner, RunnerState
 from tests import factories
 from tests.factories import PoolFactory
-from tests.support.queue import report
-from tests.support.reading import texts, told, words
+from tests.support.jobs.queue import report
+from tests.support.pages.reading import texts, told, words
 
 pytestmark = pytest.mark.django_db
 RUNNERS = "/admin/runners/runner/"

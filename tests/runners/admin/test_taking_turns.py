@@ -9,10 +9,10 @@ from django.db import connection, transaction
 from runners.models import Runner
 from runners.registration import note_pools
 from tests import factories
-from tests.support.levels import first_in_gate
-from tests.support.locks import until_waiting
-from tests.support.open_forms import OpenForm
-from tests.support.tokens import post, program_of
+from tests.support.apis.tokens import post, program_of
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs.locks import until_waiting
+from tests.support.pages.open_forms import OpenForm
 
 pytestmark = pytest.mark.django_db(transaction=True)
 PASSWORD = "a long pass phrase"

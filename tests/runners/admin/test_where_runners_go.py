@@ -15,7 +15,7 @@ from judging import queue
 from judging.models import Job
 from runners.models import Loan, Pool, Runner, RunnerState, lent_to, pools_of, reserved_loans
 from tests import factories
-from tests.support.open_forms import OpenForm
+from tests.support.pages.open_forms import OpenForm
 
 pytestmark = pytest.mark.django_db
 STEPS = 30

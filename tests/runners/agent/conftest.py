@@ -15,9 +15,9 @@ from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.sandbox.memfd import Blob
 from tests.runners.agent.jobs import Jobs
 from tests.runners.agent.scripted import Scripted
-from tests.support import needs
-from tests.support.judging import PLAIN, SUM, made_package, never, processes_named, ran
-from tests.support.patience import until
+from tests.support.harness import needs
+from tests.support.harness.patience import until
+from tests.support.runner.judging import PLAIN, SUM, made_package, never, processes_named, ran
 
 
 @pytest.fixture

@@ -8,8 +8,8 @@ from runners.agent.jobs.kind import HeldJob
 from runners.agent.jobs.table import JobKinds
 from runners.agent.packages import icpc, standard_io
 from runners.agent.programs.tools import Tools
-from tests.support import needs
-from tests.support.judging import never, packed
+from tests.support.harness import needs
+from tests.support.runner.judging import never, packed
 
 FILE_NAMES = {"java": "Main.java"}
 

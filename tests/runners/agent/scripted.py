@@ -18,7 +18,7 @@ from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox import Command, Ended, Outcome
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import written
-from tests.support.judging import never
+from tests.support.runner.judging import never
 
 KILLED = 137
 """The status of a run that the sandbox has stopped."""

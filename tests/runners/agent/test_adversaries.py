@@ -17,7 +17,7 @@ import pytest
 
 from runners.agent.programs import compilation
 from runners.agent.sandbox import UNPRIVILEGED_UID
-from tests.support.other_user import needs_root
+from tests.support.runner.other_user import needs_root
 
 FOLDER = Path(__file__).parent / "adversaries"
 PROGRAMS = sorted(path for path in FOLDER.iterdir() if path.suffix in {".py", ".c", ".cpp"})

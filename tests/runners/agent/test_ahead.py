@@ -14,9 +14,9 @@ from runners.agent.errors import InfrastructureFailure
 from runners.agent.sandbox import Command, Limits
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent import leftovers
-from tests.support.judging import never, ran
-from tests.support.other_user import needs_root
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.runner.judging import never, ran
+from tests.support.runner.other_user import needs_root
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.quick]
 ROOT = Path(__file__).resolve().parents[3]

@@ -15,7 +15,7 @@ from runners.agent.packages.archive import unpack
 from runners.agent.packages.formats import look_over
 from runners.agent.packages.zip_reader import Archive, BadArchive, is_archive, open_archive
 from tests.runners.agent.odd_zips import damaged_zips, zip_with_nameless_entry
-from tests.support.levels import first_in_gate
+from tests.support.harness.levels import first_in_gate
 
 pytestmark = pytest.mark.quick
 

@@ -9,7 +9,7 @@ import pytest
 from runners.agent import bench
 from runners.agent.errors import Interrupted
 from runners.agent.sandbox import BoxSettings
-from tests.support.judging import never
+from tests.support.runner.judging import never
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.each_user]
 

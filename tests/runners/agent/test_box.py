@@ -22,9 +22,9 @@ from runners.agent.sandbox import Command, Ended, Limits
 from runners.agent.sandbox.artefacts import BadArtefact
 from runners.agent.sandbox.limits import inherited
 from runners.agent.sandbox.memfd import Blob, holding
-from tests.support import needs
-from tests.support.judging import Ran, never, ran
-from tests.support.patience import until
+from tests.support.harness import needs
+from tests.support.harness.patience import until
+from tests.support.runner.judging import Ran, never, ran
 
 pytestmark = pytest.mark.sandbox
 GCC = ("/usr/bin/gcc", "-O1", "-o", "main", "./main.c")

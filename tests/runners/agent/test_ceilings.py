@@ -13,7 +13,7 @@ from runners.agent.sandbox import Command, Limits, ceilings, refusals, running
 from runners.agent.sandbox.limits import wanted
 from runners.agent.sandbox.room import Room
 from tests.runners.agent.scripted import End
-from tests.support.judging import never
+from tests.support.runner.judging import never
 
 MIB = 1 << 20
 PROMISED = Limits(cpu_ms=5000, memory_bytes=64 * MIB, output_bytes=MIB, are_promised=True)

@@ -9,9 +9,9 @@ import sys
 import pytest
 
 from tests.runners.agent.server import FakeServer
-from tests.support.judging import PLAIN, zipped
-from tests.support.other_user import ROOT
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.runner.judging import PLAIN, zipped
+from tests.support.runner.other_user import ROOT
 
 pytestmark = pytest.mark.languages("python3")
 

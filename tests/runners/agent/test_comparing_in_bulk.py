@@ -10,7 +10,7 @@ from runners.agent.engines.icpc import compare, numbers
 from runners.agent.packages.icpc.flags import FLOAT, Flags
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent import reference_validator
-from tests.support.levels import first_in_gate
+from tests.support.harness.levels import first_in_gate
 
 pytestmark = pytest.mark.quick
 

@@ -22,8 +22,8 @@ from runners.agent.rules.language_table import find_language
 from runners.agent.sandbox import Command
 from runners.agent.sandbox.memfd import Blob, holding
 from runners.agent.worker.precompile import URGENT, Precompile
-from tests.support import needs
-from tests.support.judging import never
+from tests.support.harness import needs
+from tests.support.runner.judging import never
 
 HEADER = "#include <bits/stdc++.h>\n"
 (GO_CACHE,) = PRECOMPILERS["go"]

@@ -6,7 +6,7 @@ from runners.agent.errors import Invalid
 from runners.agent.packages.standard_io.package import read_package
 from runners.agent.rules.language_table import languages
 from runners.agent.rules.validation import overlay
-from tests.support.judging import PLAIN, SUM
+from tests.support.runner.judging import PLAIN, SUM
 
 pytestmark = pytest.mark.quick
 

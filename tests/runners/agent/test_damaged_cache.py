@@ -14,8 +14,8 @@ from runners.agent.programs.precompiled import precompilers_for
 from runners.agent.programs.program_cache import ProgramCache
 from runners.agent.sandbox.memfd import Blob
 from tests.runners.agent.jobs import number_problem
-from tests.support import needs
-from tests.support.judging import never
+from tests.support.harness import needs
+from tests.support.runner.judging import never
 
 pytestmark = pytest.mark.quick
 

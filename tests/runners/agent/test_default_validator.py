@@ -13,7 +13,7 @@ from runners.agent.engines.compare import compare_tokens
 from runners.agent.engines.icpc.compare import validate
 from runners.agent.packages.icpc.flags import BadFlags, Flags, read_flags
 from runners.agent.sandbox.memfd import Blob, holding
-from tests.support.levels import first_in_gate
+from tests.support.harness.levels import first_in_gate
 
 pytestmark = pytest.mark.quick
 

@@ -16,8 +16,8 @@ from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox import Ended, Outcome
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import legacy, written
-from tests.support.judging import never
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.runner.judging import never
 
 DOUBLES = """import os, sys
 for number in range({rounds}):

@@ -21,8 +21,8 @@ from runners.agent.rules.verdicts import Verdict
 from runners.agent.sandbox import Command, Ended, Limits
 from runners.agent.sandbox.artefacts import BadArtefact
 from tests.runners.agent.scripted import End
-from tests.support.judging import never
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.runner.judging import never
 
 COMMAND = Command(("main",), Limits(1000, 64 << 20, 1 << 20))
 TESTS = [PackageTest(number, str(number), 1, None, None) for number in range(1, 7)]

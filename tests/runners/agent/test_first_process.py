@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support import needs
+from tests.support.harness import needs
 
 pytestmark = pytest.mark.quick
 

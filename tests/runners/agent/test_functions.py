@@ -30,8 +30,8 @@ from runners.agent.rules.language_table import find_language, languages
 from runners.agent.sandbox import refusals
 from runners.agent.sandbox.room import Room
 from runners.agent.sandbox.unsafe import UnsafeBox
-from tests.support.judging import PROJECT, is_running, never, packed
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.runner.judging import PROJECT, is_running, never, packed
 
 PAGE = (PROJECT / "docs/contest/judge-function.md").read_text()
 RIDDLE, COMPILING = re.findall(r"(?s)```python\n(.*?)```", PAGE)

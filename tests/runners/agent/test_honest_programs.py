@@ -16,7 +16,7 @@ from runners.agent.rules.judgement import RunLimits, Submission
 from runners.agent.rules.language_table import find_language, languages
 from runners.agent.rules.languages import SEARCHED
 from runners.agent.sandbox.memfd import Blob, holding
-from tests.support.judging import never
+from tests.support.runner.judging import never
 
 pytestmark = pytest.mark.sandbox
 

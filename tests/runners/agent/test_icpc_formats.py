@@ -18,7 +18,7 @@ from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox import BoxSettings
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import ADD, NEW, legacy, new, scoring
-from tests.support.judging import never
+from tests.support.runner.judging import never
 
 pytestmark = pytest.mark.sandbox
 SUBTRACT = "a, b = map(int, input().split())\nprint(b - a)\n"

@@ -15,9 +15,9 @@ from runners.agent.rules.details import details, log
 from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import ADD, legacy, new, written
-from tests.support.judging import never
-from tests.support.levels import first_in_gate
-from tests.support.patience import until
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.patience import until
+from tests.support.runner.judging import never
 
 pytestmark = pytest.mark.sandbox
 

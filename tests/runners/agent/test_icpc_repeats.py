@@ -14,7 +14,7 @@ from runners.agent.programs.tools import Tools
 from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import ADD, written
-from tests.support.judging import never
+from tests.support.runner.judging import never
 
 pytestmark = pytest.mark.sandbox
 

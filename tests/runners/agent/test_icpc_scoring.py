@@ -18,7 +18,7 @@ from runners.agent.rules.validation import Reading
 from runners.agent.rules.verdicts import Verdict
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import scoring, written
-from tests.support.judging import never
+from tests.support.runner.judging import never
 
 AC, WA, TLE, RTE = Verdict.ACCEPTED, Verdict.WRONG_ANSWER, Verdict.TIME_LIMIT, Verdict.RUNTIME_ERROR
 SUBTASKS = {

@@ -14,8 +14,8 @@ from runners.agent.rules.compiler_search import VARIABLE, find_installations, se
 from runners.agent.rules.language_table import find_language
 from runners.agent.rules.languages import Recipe
 from tests.runners.agent.jobs import Jobs, number_problem
-from tests.support import needs
-from tests.support.judging import never
+from tests.support.harness import needs
+from tests.support.runner.judging import never
 
 PYTHON, RUST = find_language("python3"), find_language("rust")
 KEY = "a1b2c3d4"

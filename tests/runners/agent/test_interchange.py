@@ -9,7 +9,7 @@ from runners.agent.engines.verify import verify
 from runners.agent.errors import InfrastructureFailure, Invalid
 from runners.agent.packages.standard_io.package import read_package
 from runners.agent.sandbox import BoxSettings
-from tests.support.judging import PLAIN, SUM
+from tests.support.runner.judging import PLAIN, SUM
 
 PUBLISHED = """format: standard-io
 version: 1

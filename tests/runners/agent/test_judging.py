@@ -11,8 +11,8 @@ from runners.agent.errors import InfrastructureFailure, Interrupted, Unjudgeable
 from runners.agent.programs import compilation, executor
 from runners.agent.rules.details import details, log
 from runners.agent.rules.verdicts import Verdict
-from tests.support.judging import PLAIN, SUM
-from tests.support.levels import first_in_gate
+from tests.support.harness.levels import first_in_gate
+from tests.support.runner.judging import PLAIN, SUM
 
 pytestmark = pytest.mark.sandbox
 LIMITS = "limits: {timeMs: 500, memoryBytes: 67108864, outputBytes: 1000000}\n"

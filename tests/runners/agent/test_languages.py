@@ -14,7 +14,7 @@ from runners.agent.rules.file_names import demanded_name, pasted_name
 from runners.agent.rules.judgement import Submission
 from runners.agent.rules.language_table import find_language, language_of, languages
 from runners.agent.sandbox.memfd import Blob, holding
-from tests.support.judging import PLAIN, SUM, never
+from tests.support.runner.judging import PLAIN, SUM, never
 
 LONG = {"go", "kotlin", "typescript"}
 """Their compilers take seconds."""

@@ -17,8 +17,8 @@ from runners.agent.programs.executor import Executor
 from runners.agent.programs.tools import Tools
 from runners.agent.rules.compiler_search import find_installations
 from runners.agent.rules.language_table import find_language, languages
-from tests.support import needs
-from tests.support.judging import never
+from tests.support.harness import needs
+from tests.support.runner.judging import never
 
 pytestmark = pytest.mark.sandbox
 

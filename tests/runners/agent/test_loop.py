@@ -27,8 +27,8 @@ from runners.agent.worker import lease, send_report, tests_done
 from runners.agent.worker.job_limit import JobLimit
 from tests.runners.agent.one_worker import Bench, server, start
 from tests.runners.agent.server import ENDLESS_HEADS, Problem
-from tests.support.levels import first_in_gate
-from tests.support.patience import until
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.patience import until
 
 __all__ = ["server", "start"]
 

@@ -17,7 +17,7 @@ from runners.agent.rules.details import details
 from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox import BoxSettings
 from runners.agent.sandbox.memfd import Blob, holding
-from tests.support.judging import made_package, never
+from tests.support.runner.judging import made_package, never
 
 pytestmark = pytest.mark.quick
 

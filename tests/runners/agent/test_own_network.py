@@ -6,7 +6,7 @@ import pytest
 
 from runners.agent.errors import Unavailable
 from runners.agent.sandbox.selftest import LOOK_AT_NETWORK, _prove_network
-from tests.support import needs
+from tests.support.harness import needs
 
 pytestmark = pytest.mark.quick
 

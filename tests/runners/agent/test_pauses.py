@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from runners.agent.sandbox.pauses import is_pausing
-from tests.support.patience import until
+from tests.support.harness.patience import until
 
 SLEEPS = "time.sleep(600)"
 SLEEPING_THREAD = "threading.Thread(target=time.sleep, args=[600]).start()"

@@ -11,9 +11,9 @@ import pytest
 
 from runners.agent.sandbox import cgroup
 from tests.runners.agent.server import FakeServer
-from tests.support.judging import GROUPED, PLAIN, SUM, WITH_FOUR_CORES, made_package, zipped
-from tests.support.other_user import ROOT
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.runner.judging import GROUPED, PLAIN, SUM, WITH_FOUR_CORES, made_package, zipped
+from tests.support.runner.other_user import ROOT
 
 ON_V2 = (cgroup.MOUNTS / "cgroup.controllers").exists()
 pytestmark = pytest.mark.skipif(os.geteuid() != 0 or not ON_V2, reason="needs root and cgroup v2: run bash .ci/guest FOLDER two_pods")

@@ -23,8 +23,8 @@ from runners.agent.rules.language_table import languages
 from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.worker.prefetch import Prefetch
 from tests.runners.agent.server import FakeServer, Problem
-from tests.support import needs
-from tests.support.judging import PLAIN, SUM, made_package, never, zipped
+from tests.support.harness import needs
+from tests.support.runner.judging import PLAIN, SUM, made_package, never, zipped
 
 ROOT = Path(__file__).resolve().parents[3]
 CHECKER = "int main() { return 0; }"

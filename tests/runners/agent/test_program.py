@@ -19,10 +19,10 @@ from runners.agent.sandbox.sweep import sweep
 from runners.agent.worker.agent import Settings
 from tests.runners.agent.icpc import legacy, written
 from tests.runners.agent.server import FakeServer
-from tests.support.judging import GROUPED, SUM, made_package, processes_named, zipped
-from tests.support.levels import first_in_gate
-from tests.support.other_user import ROOT, needs_root
-from tests.support.patience import until
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.patience import until
+from tests.support.runner.judging import GROUPED, SUM, made_package, processes_named, zipped
+from tests.support.runner.other_user import ROOT, needs_root
 
 ACCEPTED = b"print(sum(map(int, input().split())))"
 SLEEPS = b"import time\ntime.sleep(600)"

@@ -12,7 +12,7 @@ from runners.agent.machine.checkup import LONGEST_FAULT, Checkup
 from runners.agent.sandbox import cgroup, remedies, selftest, systemd
 from runners.agent.sandbox.bwrap import BwrapBox
 from runners.agent.sandbox.cgroup import Hierarchy2
-from tests.support import needs
+from tests.support.harness import needs
 
 pytestmark = pytest.mark.quick
 

@@ -12,7 +12,7 @@ from runners.agent.sandbox.alone import Turns
 from runners.agent.sandbox.cgroup import Group1, Group2
 from runners.agent.sandbox.memfd import Blob, Capture
 from runners.agent.sandbox.room import SPARE_BYTES, Room
-from tests.support.judging import PLAIN, never, packed
+from tests.support.runner.judging import PLAIN, never, packed
 
 pytestmark = pytest.mark.quick
 

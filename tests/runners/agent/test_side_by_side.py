@@ -21,9 +21,9 @@ from runners.agent.rules.judgement import Test as PackageTest
 from runners.agent.rules.verdicts import Verdict
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import legacy, new, scoring, written
-from tests.support.judging import never
-from tests.support.levels import first_in_gate
-from tests.support.patience import until
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.patience import until
+from tests.support.runner.judging import never
 
 GROUPS = "limits: {timeMs: 400, memoryBytes: 67108864}\ngroups:\n- {group: 1, points: 40}\n- {group: 2, points: 60}\n"
 TESTS = {f"{group}{letter}": (f"{number} 1\n", f"{number + 1}\n") for group in (1, 2) for number, letter in enumerate("abcde")}

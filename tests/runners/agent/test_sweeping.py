@@ -10,8 +10,8 @@ import pytest
 
 from runners.agent.sandbox.hierarchy import find_hierarchy
 from runners.agent.sandbox.sweep import remove_tree, sweep
-from tests.support.judging import processes_named
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.runner.judging import processes_named
 
 
 @pytest.mark.each_user

@@ -8,7 +8,7 @@ from runners.agent.engines.icpc.engine import IcpcEngine
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.programs.executor import Executor
 from tests.runners.agent.icpc import new, scoring, written
-from tests.support.judging import never
+from tests.support.runner.judging import never
 
 TELLS = """import sys
 output = input()

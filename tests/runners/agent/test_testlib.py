@@ -8,7 +8,7 @@ import pytest
 from runners.agent.engines.verify import verify
 from runners.agent.errors import InfrastructureFailure
 from runners.agent.sandbox import BoxSettings
-from tests.support.judging import CMS_CHECKER
+from tests.support.runner.judging import CMS_CHECKER
 
 pytestmark = pytest.mark.sandbox
 CONFIG = "limits: {timeMs: 2000, memoryBytes: 67108864}\ngroups: [{group: 1, points: 100}]\n"

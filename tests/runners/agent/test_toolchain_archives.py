@@ -7,8 +7,8 @@ import pytest
 from runners.agent.packages.zip_reader import BadArchive
 from runners.agent.toolchains import archive as rules
 from runners.agent.toolchains.folders import ToolchainFolder
-from tests.support.judging import never
-from tests.support.toolchains import PYTHON, SMALL, archive, entry
+from tests.support.runner.judging import never
+from tests.support.runner.toolchains import PYTHON, SMALL, archive, entry
 
 pytestmark = pytest.mark.quick
 

@@ -7,10 +7,10 @@ import pytest
 
 from runners.agent.sandbox import BoxSettings, Ended, open_box
 from runners.agent.sandbox.sweep import session_pids
-from tests.support import needs
-from tests.support.judging import ran
-from tests.support.levels import first_in_gate
-from tests.support.patience import until
+from tests.support.harness import needs
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.patience import until
+from tests.support.runner.judging import ran
 
 pytestmark = pytest.mark.quick
 

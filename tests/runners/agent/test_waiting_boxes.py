@@ -8,7 +8,7 @@ import pytest
 from runners.agent.sandbox import Command, Limits, ahead
 from runners.agent.sandbox.ahead import MOST_COPIED, REMEMBERED, Ahead
 from runners.agent.sandbox.memfd import Blob, holding
-from tests.support.patience import until
+from tests.support.harness.patience import until
 
 LIMITS = Limits(1000, 64 << 20, 1 << 20)
 COMMAND = Command(("main",), LIMITS)

@@ -16,7 +16,7 @@ from runners.agent.sandbox.process import Descriptors
 from runners.agent.sandbox.run import Usage
 from runners.agent.sandbox.running import until_decided
 from runners.agent.sandbox.watch import Watched, exceeded, milliseconds_up, out_of_time
-from tests.support import needs
+from tests.support.harness import needs
 
 pytestmark = pytest.mark.quick
 

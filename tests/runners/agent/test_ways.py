@@ -25,8 +25,8 @@ from runners.agent.sandbox.running import VesselBox
 from runners.agent.worker import agent  # noqa: F401 - it loads every kind of job
 from tests.runners.agent import ways
 from tests.runners.agent import ways_programs as does
-from tests.support import needs
-from tests.support.levels import first_in_gate
+from tests.support.harness import needs
+from tests.support.harness.levels import first_in_gate
 
 PROGRAMS = {
     "right": (does.RIGHT, "Accepted"),

@@ -19,7 +19,7 @@ from runners.agent.programs.places import Places
 from runners.agent.programs.tools import Tools
 from runners.agent.rules.language_table import known_language
 from runners.agent.running import sample_digest
-from tests.support.judging import PROJECT, never, packed
+from tests.support.runner.judging import PROJECT, never, packed
 
 MEMORY_MIB, OUTPUT_MIB = 256, 1
 ANSWER = "42\n"

@@ -1,7 +1,7 @@
 import pytest
 
-from tests.support.channel import serving
-from tests.support.fleets import Fleet
+from tests.support.jobs.channel import serving
+from tests.support.jobs.fleets import Fleet
 
 
 @pytest.fixture

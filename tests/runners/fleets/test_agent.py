@@ -6,14 +6,14 @@ import sys
 
 import pytest
 
-from config import launch
+from config.launcher import launch
 from judging import queue
 from judging.models import LeaseToken
 from runners.models import Runner
-from tests.support import ledger
-from tests.support.channel import stored
-from tests.support.fleets import demand, submission
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.jobs import ledger
+from tests.support.jobs.channel import stored
+from tests.support.jobs.fleets import demand, submission
 
 pytestmark = pytest.mark.languages("python3")
 

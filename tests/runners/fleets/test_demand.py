@@ -19,9 +19,9 @@ from judging.sql import functions
 from runners.models import Runner
 from tests import factories
 from tests.factories import ActivityFactory, RoundFactory
-from tests.support.fleets import Fleet, demand, metric
-from tests.support.levels import first_in_gate
-from tests.support.runs import connected
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs.fleets import Fleet, demand, metric
+from tests.support.scenes.runs import connected
 
 pytestmark = pytest.mark.usefixtures("transactional_db")
 

@@ -7,15 +7,15 @@ import sys
 import pytest
 from django.core.files.storage import default_storage
 
-from config import launch
+from config.launcher import launch
 from judging.files import blob_name
 from judging.models import Job
 from judging.queue.missing_files import misses, resume_found
-from tests.support import ledger
-from tests.support.channel import stored
-from tests.support.fleets import submission
-from tests.support.machines import alerts
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.jobs import ledger
+from tests.support.jobs.channel import stored
+from tests.support.jobs.fleets import submission
+from tests.support.jobs.machines import alerts
 
 pytestmark = pytest.mark.languages("python3")
 

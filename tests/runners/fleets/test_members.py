@@ -16,10 +16,10 @@ from judging.models import Attachment, Job, LedgerRecord, Result
 from runners import keys
 from runners.models import BearerToken, FleetToken, Runner
 from tests import factories
-from tests.support import ledger
-from tests.support.fleets import Fleet, register
-from tests.support.locks import until_waiting
-from tests.support.protocol import Api, refused
+from tests.support.jobs import ledger
+from tests.support.jobs.fleets import Fleet, register
+from tests.support.jobs.locks import until_waiting
+from tests.support.jobs.protocol import Api, refused
 
 pytestmark = pytest.mark.usefixtures("transactional_db")
 

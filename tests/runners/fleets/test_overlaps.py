@@ -10,8 +10,8 @@ from judging.queue.runners.loans import return_loans
 from judging.queue.runners.members import forget_gone, leave
 from judging.transactions import joint_transaction
 from runners.models import Loan
-from tests.support.fleets import Fleet
-from tests.support.locks import in_own_session, until_waiting
+from tests.support.jobs.fleets import Fleet
+from tests.support.jobs.locks import in_own_session, until_waiting
 
 
 @pytest.mark.parametrize("way", ["signing off", "sweep", "replacement"])

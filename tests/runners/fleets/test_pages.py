@@ -11,11 +11,11 @@ from judging import queue
 from judging.models import Job, LeaseToken, LedgerRecord
 from runners.models import Pool, Runner
 from tests import factories
-from tests.support import ledger
-from tests.support.channel import outcome_of
-from tests.support.fleets import Fleet, demand
-from tests.support.operators import client
-from tests.support.reading import texts, words
+from tests.support.jobs import ledger
+from tests.support.jobs.channel import outcome_of
+from tests.support.jobs.fleets import Fleet, demand
+from tests.support.pages.reading import texts, words
+from tests.support.scenes.operators import client
 
 __all__ = ["client"]
 pytestmark = pytest.mark.usefixtures("transactional_db")

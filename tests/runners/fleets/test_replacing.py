@@ -9,9 +9,9 @@ from judging import queue
 from judging.capacity.fleets import MOST_REPLACED
 from runners.models import Pool, Runner
 from tests import factories
-from tests.support import ledger
-from tests.support.fleets import demand, metric, register
-from tests.support.machines import FULL, describe
+from tests.support.jobs import ledger
+from tests.support.jobs.fleets import demand, metric, register
+from tests.support.jobs.machines import FULL, describe
 
 
 def submit(language="python3"):

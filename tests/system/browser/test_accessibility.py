@@ -4,12 +4,12 @@ import pytest
 
 from config.shared.admin.html import page_of
 from tests.factories import PoolFactory
-from tests.support.browser import (
+from tests.support.pages.browser import (
     LAPTOP,
     PHONE,
     contest,  # noqa: F401 - a fixture
 )
-from tests.support.browser import log_in as log_in_team
+from tests.support.pages.browser import log_in as log_in_team
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.timeout(600), pytest.mark.exhaustive]
 RULES = {

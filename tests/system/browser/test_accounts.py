@@ -7,7 +7,7 @@ from contests.models import Activity, ContestOptions
 from contests.models.options import ContestKind
 from contests.pools.routing import assign
 from tests import factories
-from tests.support.browser import PHONE
+from tests.support.pages.browser import PHONE
 
 pytestmark = [pytest.mark.browser, pytest.mark.exhaustive]
 

@@ -3,10 +3,10 @@
 import pytest
 from playwright.sync_api import expect
 
-from contests.access import Role
 from contests.models import Clarification, Participant
+from contests.visibility.access import Role
 from tests import factories
-from tests.support.browser import LAPTOP
+from tests.support.pages.browser import LAPTOP
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 

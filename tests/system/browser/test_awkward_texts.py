@@ -4,10 +4,10 @@ from datetime import timedelta
 
 import pytest
 
-from contests.clarifications import questions as clarifications
+from contests.features.clarifications import questions as clarifications
 from contests.models import Activity, Participant
-from tests.support import browser
-from tests.support.browser import PHONE, contest
+from tests.support.pages import browser
+from tests.support.pages.browser import PHONE, contest
 
 __all__ = ["contest"]
 

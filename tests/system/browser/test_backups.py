@@ -3,8 +3,8 @@
 import pytest
 from django.core.files.storage import default_storage
 
-from config.backup import history
-from tests.support.browser import PHONE
+from config.operations.backup import history
+from tests.support.pages.browser import PHONE
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 

@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from config.shared.errors import NotStored
-from tests.support.browser import PHONE, contest, log_in
+from tests.support.pages.browser import PHONE, contest, log_in
 
 __all__ = ["contest"]
 pytestmark = [pytest.mark.browser, pytest.mark.exhaustive]

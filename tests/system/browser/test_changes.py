@@ -7,8 +7,8 @@ import pytest
 from contests.models import Assignment, ContestOptions
 from contests.problems import packages
 from tests.contests.changes.scene import SETTINGS, echo_package, judged, points_of, problem
-from tests.support.browser import PHONE
-from tests.support.classes import as_class
+from tests.support.pages.browser import PHONE
+from tests.support.scenes.classes import as_class
 from tests.system.browser.asking import answer, asked, told
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]

@@ -8,8 +8,8 @@ from config.shared.database import database_now
 from contests.models import Activity, Assignment, Round
 from contests.pools.routing import assign
 from tests.factories import RoundFactory
-from tests.support import browser
-from tests.support.browser import PHONE, contest
+from tests.support.pages import browser
+from tests.support.pages.browser import PHONE, contest
 from tests.system.browser.asking import told
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]

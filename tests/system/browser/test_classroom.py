@@ -8,12 +8,12 @@ from playwright.sync_api import Error, expect
 from contests.models import Activity
 from contests.models.runs import Run
 from tests.factories import ParticipantFactory
-from tests.support import needs
-from tests.support.browser import LAPTOP, log_in
-from tests.support.chromium import FLAGS
-from tests.support.classroom import HOST
-from tests.support.patience import SOON, until
-from tests.support.runs import ADD
+from tests.support.harness import needs
+from tests.support.harness.patience import SOON, until
+from tests.support.pages.browser import LAPTOP, log_in
+from tests.support.pages.chromium import FLAGS
+from tests.support.pages.classroom import HOST
+from tests.support.scenes.runs import ADD
 
 pytestmark = [pytest.mark.browser, pytest.mark.exhaustive]
 

@@ -13,7 +13,7 @@ from judging.queue import Report
 from runners.models import Runner
 from tests import factories
 from tests.factories import ActivityFactory
-from tests.support.scene import WAITING_TYPE
+from tests.support.scenes.scene import WAITING_TYPE
 from tests.system.browser.asking import answer, asked, told
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]

@@ -16,9 +16,9 @@ from contests.standings.__main__ import main as check_results
 from judging import queue
 from runners.keys import new_id
 from tests import factories
-from tests.support.browser import PASSWORD, PHONE
-from tests.support.checker import checked
-from tests.support.dropping import archive, finish_import, problem
+from tests.support.pages.browser import PASSWORD, PHONE
+from tests.support.problems.dropping import archive, finish_import, problem
+from tests.support.scenes.checker import checked
 from tests.system.browser.asking import answer, asked, told
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]

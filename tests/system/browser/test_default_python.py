@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from contests.models import Assignment
 from contests.models.problems import PyPyByDefault
 from judging.models import Submission
-from tests.support.browser import PHONE, contest, log_in
+from tests.support.pages.browser import PHONE, contest, log_in
 
 __all__ = ["contest"]
 

@@ -5,7 +5,7 @@ from playwright.sync_api import expect
 
 from contests.models import Assignment, ContestOptions
 from judging.models import Submission
-from tests.support.browser import PASSWORD, PHONE, come_back_to, contest, log_in
+from tests.support.pages.browser import PASSWORD, PHONE, come_back_to, contest, log_in
 
 __all__ = ["contest"]
 

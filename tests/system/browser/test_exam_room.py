@@ -5,12 +5,12 @@ import json
 import pytest
 from playwright.sync_api import expect
 
-from contests.access import Role
 from contests.models import Computer, ContestOptions, ProgramDraft
+from contests.visibility.access import Role
 from judging.files import open_file
 from judging.models import Submission
-from tests.support.browser import LAPTOP, PHONE
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.pages.browser import LAPTOP, PHONE
 from tests.system.browser.asking import answer, told
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]

@@ -4,8 +4,8 @@ import pytest
 
 from judging.files import open_file
 from judging.models import Job, SubmissionFile
-from tests.support.browser import PASSWORD
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.pages.browser import PASSWORD
 
 pytestmark = pytest.mark.exhaustive
 

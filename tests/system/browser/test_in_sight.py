@@ -5,7 +5,7 @@ from playwright.sync_api import expect
 
 from config.shared.database import database_now
 from judging.models import Incident
-from tests.support.browser import PHONE
+from tests.support.pages.browser import PHONE
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 SMALL_LAPTOP = {"width": 1366, "height": 657}

@@ -5,13 +5,13 @@ from datetime import timedelta
 import pytest
 
 from config.shared.database import database_now
-from contests.clarifications import questions as clarifications
+from contests.features.clarifications import questions as clarifications
+from contests.features.onsite import printing
 from contests.models import Activity, Participant
-from contests.onsite import printing
 from judging import queue
 from judging.models.counting import counting_attempt
-from tests.support import scene as scenes
-from tests.support.browser import LAPTOP, PHONE
+from tests.support.pages.browser import LAPTOP, PHONE
+from tests.support.scenes import scene as scenes
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 MINUTE = timedelta(minutes=1)

@@ -6,7 +6,7 @@ from django.urls import reverse
 from playwright.sync_api import expect
 
 from config.manual import on_demand, topics
-from tests.support.browser import PHONE
+from tests.support.pages.browser import PHONE
 
 pytestmark = [pytest.mark.browser, pytest.mark.exhaustive]
 

@@ -7,8 +7,8 @@ import pytest
 
 from contests.demo.packages import package
 from contests.models import Activity, Assignment, Participant
-from tests.support.browser import PHONE
-from tests.support.dropping import finish_import
+from tests.support.pages.browser import PHONE
+from tests.support.problems.dropping import finish_import
 from tests.system.browser.asking import told
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]

@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from judging.models import Submission
-from tests.support.browser import contest, log_in
+from tests.support.pages.browser import contest, log_in
 
 __all__ = ["contest"]
 

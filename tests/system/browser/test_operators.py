@@ -10,7 +10,7 @@ from judging import queue
 from judging.models import Job
 from judging.queue import Report
 from runners.models import Runner, RunnerState
-from tests.support.browser import LAPTOP, PHONE
+from tests.support.pages.browser import LAPTOP, PHONE
 from tests.system.browser.asking import asked
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]

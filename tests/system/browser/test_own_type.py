@@ -6,16 +6,16 @@ import pytest
 from django.urls import reverse
 from playwright.sync_api import expect
 
-from contests.access import Feedback
 from contests.models import Activity, ContestOptions
+from contests.visibility.access import Feedback
 from judging import queue
 from judging.channel import messages
 from judging.rules.run_output import Iteration
 from tests import factories
-from tests.support import browser
-from tests.support.browser import LAPTOP, PHONE, contest
-from tests.support.channel import claimed_by, outcome_of
-from tests.support.dropping import finish_import
+from tests.support.jobs.channel import claimed_by, outcome_of
+from tests.support.pages import browser
+from tests.support.pages.browser import LAPTOP, PHONE, contest
+from tests.support.problems.dropping import finish_import
 
 __all__ = ["contest"]
 pytestmark = [pytest.mark.exhaustive, pytest.mark.browser, pytest.mark.django_db(transaction=True)]

@@ -10,8 +10,8 @@ from contests.demo.packages import package
 from contests.pools.routing import assign
 from contests.schedule.kinds import KINDS
 from tests import factories
-from tests.support.browser import LAPTOP, PHONE
-from tests.support.openid_provider import provider, with_provider
+from tests.support.pages.browser import LAPTOP, PHONE
+from tests.support.services.openid_provider import provider, with_provider
 from tests.system.browser.asking import answer, told
 
 __all__ = ["provider", "with_provider"]

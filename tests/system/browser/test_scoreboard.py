@@ -3,9 +3,9 @@
 import pytest
 from playwright.sync_api import expect
 
-from contests.access import Role
 from contests.models import Activity, Assignment, Participant
 from contests.site import board_pages
+from contests.visibility.access import Role
 from tests.factories import ParticipantFactory
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]

@@ -7,12 +7,12 @@ import pytest
 
 from config import dev_postgres
 from config.dev_postgres.paths import reach
-from config.standalone.waiting import answers
+from config.operations.standalone.waiting import answers
 from contests.demo.packages import package
 from contests.demo.solutions import Solution
-from tests.support.browser import LAPTOP, PHONE
-from tests.support.patience import until
-from tests.support.standalone import HOST, standalone
+from tests.support.harness.patience import until
+from tests.support.pages.browser import LAPTOP, PHONE
+from tests.support.servers.standalone import HOST, standalone
 from tests.system.browser.asking import answer, asked, told
 
 pytestmark = [pytest.mark.browser, pytest.mark.sandbox, pytest.mark.exhaustive]

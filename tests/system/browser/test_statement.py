@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.support.site import pdf
-from tests.support.statements import MD, PAGE, SVG, image, status
-from tests.support.tasks import run_tasks
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.site import pdf
+from tests.support.problems.statements import MD, PAGE, SVG, image, status
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 

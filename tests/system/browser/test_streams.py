@@ -10,15 +10,15 @@ from django.db import connection
 from playwright.sync_api import expect
 
 from config.shared.database import database_now
-from contests.access import Feedback, Role
-from contests.clarifications import questions as clarifications
+from contests.features.clarifications import questions as clarifications
 from contests.models import ContestOptions, Participant
 from contests.submissions import rulings
+from contests.visibility.access import Feedback, Role
 from judging import queue
 from tests import factories
-from tests.support.browser import LAPTOP, PHONE
-from tests.support.live_server import Server
-from tests.support.patience import until
+from tests.support.harness.patience import until
+from tests.support.pages.browser import LAPTOP, PHONE
+from tests.support.servers.live_server import Server
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 

@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import expect
 
 from config.shared.database import database_now
-from contests.clarifications import questions as clarifications
+from contests.features.clarifications import questions as clarifications
 from contests.models import Activity, Clarification
 from contests.pools.routing import assign
 from contests.schedule.contest_changes import EndNow, StartNow
@@ -17,7 +17,7 @@ from judging import queue
 from judging.models import Submission
 from judging.queue import Report
 from tests import factories
-from tests.support.browser import LAPTOP, PASSWORD, PHONE, come_back_to, contest, log_in
+from tests.support.pages.browser import LAPTOP, PASSWORD, PHONE, come_back_to, contest, log_in
 
 __all__ = ["contest"]
 

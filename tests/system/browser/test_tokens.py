@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.support.browser import LAPTOP, PHONE
-from tests.support.tokens import showing
+from tests.support.apis.tokens import showing
+from tests.support.pages.browser import LAPTOP, PHONE
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 

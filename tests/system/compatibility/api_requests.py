@@ -10,7 +10,7 @@ from django.test import Client
 from judging import queue
 from judging.models import Maintenance
 from tests import factories
-from tests.support.protocol import AN_ID, Api
+from tests.support.jobs.protocol import AN_ID, Api
 
 ABSENT = None
 VALUES = [

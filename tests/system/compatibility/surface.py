@@ -46,7 +46,7 @@ def module_of(path):
 
 def routes():
     # As a program, this file finds the project only after its start.
-    from tests.support.routes import all_routes, filled
+    from tests.support.pages.routes import all_routes, filled
 
     for route in all_routes():
         path = filled(route.pattern, {}, otherwise="*")

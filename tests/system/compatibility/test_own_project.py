@@ -4,7 +4,7 @@ import os
 import subprocess
 import sys
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 
 FILES = {
     "own_settings.py": """

@@ -2,12 +2,12 @@
 
 import re
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from contests.models import Participant
 from judging.models import Job
 from runners.models import Pool, RunnerState
 from tests.factories import RunnerFactory
-from tests.support.contests import participant
+from tests.support.scenes.contests import participant
 
 
 def test_the_examples_approve_retag_and_submit(contest):

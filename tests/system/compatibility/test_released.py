@@ -10,7 +10,7 @@ import sys
 
 import pytest
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from tests.system.compatibility import surface
 
 pytestmark = pytest.mark.quick

@@ -1,6 +1,6 @@
 import pytest
 
-from tests.support.template_database import template
+from tests.support.harness.template_database import template
 from tests.system.features.copied import copied
 
 

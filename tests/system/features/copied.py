@@ -13,8 +13,8 @@ from uuid import uuid4
 from django.db import connection
 from psycopg.conninfo import make_conninfo
 
-from config.launch import PROJECT
-from tests.support import own_site
+from config.launcher.launch import PROJECT
+from tests.support.harness import own_site
 
 FOLDERS = ("config", "contests", "docs", "judging", "runners", "templates", "tests/system/features")
 PATIENCE_SECONDS = 120
@@ -32,9 +32,9 @@ class Copy:
 
     def delete_feature(self, feature: str) -> None:
         """Delete its folders and its line in the list."""
-        self.replace("config/features.py", f'    "contests.{feature}",\n', "")
-        shutil.rmtree(self.root / "contests" / feature)
-        shutil.rmtree(self.root / "templates" / feature)
+        self.replace("config/features.py", f'    "{feature}",\n', "")
+        shutil.rmtree(self.root / feature.replace(".", "/"))
+        shutil.rmtree(self.root / "templates" / feature.rpartition(".")[2])
 
     def run(self, *arguments: str) -> str:
         """Run a module in the copy, and return what it prints. It must succeed."""

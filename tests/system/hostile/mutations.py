@@ -3,7 +3,7 @@
 import re
 from dataclasses import replace
 
-from tests.support.zip_files import METHODS, Entry, entry, zip_file
+from tests.support.problems.zip_files import METHODS, Entry, entry, zip_file
 
 WORD = re.compile(r'"[^"\n]*"|[\w.%/-]+')
 VALUES = [

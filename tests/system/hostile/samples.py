@@ -4,10 +4,10 @@ import hashlib
 import json
 
 from tests.runners.agent.icpc import ADD, legacy, new
-from tests.support import foreign_problems as foreign
-from tests.support import other_systems, recipes
-from tests.support.dropping import tar, under
-from tests.support.zip_files import workbook_files, zip_file
+from tests.support.problems import foreign_problems as foreign
+from tests.support.problems import other_systems, recipes
+from tests.support.problems.dropping import tar, under
+from tests.support.problems.zip_files import workbook_files, zip_file
 
 ANSWERS = {"answers.zip": {"answers/1a.out": "3\n" * 50, "answers/1b.out": "42\n", "__MACOSX/._1a.out": "x"}}
 SOURCES = {"files.zip": {"main.py": "import other\n" * 20, "other.py": ADD}}

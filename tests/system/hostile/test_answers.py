@@ -7,8 +7,8 @@ from dataclasses import replace
 
 import pytest
 
-from config import launch
-from contests.contest_api.archives import unzipped
+from config.launcher import launch
+from contests.features.contest_api.archives import unzipped
 from judging import queue
 from judging.errors import MalformedRequest, PayloadTooLarge
 from judging.models import Job
@@ -21,11 +21,11 @@ from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox.memfd import Blob, holding
 from runners.models import Runner
 from tests import factories
-from tests.support.caps import MB, capped, memory_of
-from tests.support.channel import serving
-from tests.support.judging import made_package, never
-from tests.support.patience import until
-from tests.support.zip_files import METHODS, Entry, entry, zeros, zip_file
+from tests.support.harness.caps import MB, capped, memory_of
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import serving
+from tests.support.problems.zip_files import METHODS, Entry, entry, zeros, zip_file
+from tests.support.runner.judging import made_package, never
 
 pytestmark = pytest.mark.quick
 

@@ -14,10 +14,10 @@ import pytest
 from django.core.management import CommandError, call_command
 from django.utils import timezone
 
-from config.backup.archive import verified
-from config.launch import PROJECT
-from contests.contest_api.archives import unzipped
+from config.launcher.launch import PROJECT
+from config.operations.backup.archive import verified
 from contests.errors import PackageRefused
+from contests.features.contest_api.archives import unzipped
 from contests.importing import contest_package, import_contest, participant_import
 from contests.importing.contest_problems import prepare_problems
 from contests.importing.problems import State, drop, unpacked
@@ -29,9 +29,9 @@ from runners.agent.errors import Invalid
 from runners.agent.packages.formats import look_over
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.factories import ActivityFactory
-from tests.support.caps import OutOfTime, capped
-from tests.support.levels import first_in_gate
-from tests.support.zip_files import zip_file
+from tests.support.harness.caps import OutOfTime, capped
+from tests.support.harness.levels import first_in_gate
+from tests.support.problems.zip_files import zip_file
 from tests.system.hostile import samples
 from tests.system.hostile.mutations import changed_archive, changed_file
 

@@ -9,9 +9,9 @@ from contests.errors import PackageRefused
 from contests.importing.teams import workbooks
 from contests.importing.teams.files import read_files
 from contests.importing.teams.table import parse
-from tests.support.caps import MB, capped
-from tests.support.levels import first_in_gate
-from tests.support.zip_files import workbook_files, zeros, zip_file
+from tests.support.harness.caps import MB, capped
+from tests.support.harness.levels import first_in_gate
+from tests.support.problems.zip_files import workbook_files, zeros, zip_file
 
 SHEET = "xl/worksheets/sheet1.xml"
 FILES = workbook_files(["Team"], ["Otters"])

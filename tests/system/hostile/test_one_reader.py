@@ -7,7 +7,7 @@ import zipfile
 import pytest
 
 from runners.agent.packages.zip_reader import PIECE, BadArchive, open_archive
-from tests.support.zip_files import METHODS, entry, zip_file
+from tests.support.problems.zip_files import METHODS, entry, zip_file
 
 pytestmark = pytest.mark.quick
 

@@ -22,12 +22,12 @@ from judging.files.images import archive as image_archive
 from judging.models import StoredFile, present_version
 from runners.agent.packages.formats import look_over
 from tests.factories import ActivityFactory, ProblemFactory
-from tests.support.caps import MB, capped
-from tests.support.dropping import archive, problem, under
-from tests.support.foreign_problems import domjudge, polygon
-from tests.support.levels import first_in_gate
-from tests.support.reading import elements
-from tests.support.zip_files import entry, zeros, zip_file
+from tests.support.harness.caps import MB, capped
+from tests.support.harness.levels import first_in_gate
+from tests.support.pages.reading import elements
+from tests.support.problems.dropping import archive, problem, under
+from tests.support.problems.foreign_problems import domjudge, polygon
+from tests.support.problems.zip_files import entry, zeros, zip_file
 
 pytestmark = pytest.mark.django_db
 OAK = problem("Oak")

@@ -5,7 +5,7 @@ import pytest
 from contests.submissions.sources import Source, main_first
 from runners.agent.rules.file_names import demanded_name
 from runners.agent.rules.language_table import find_language
-from tests.support.caps import MB, capped
+from tests.support.harness.caps import MB, capped
 
 SIZE = 8 * MB
 BEFORE_THE_CLASS = {

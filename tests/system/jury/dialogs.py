@@ -10,8 +10,8 @@ from django.contrib.messages import get_messages
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 
-from tests.support.open_forms import form_with, posted, values_in
-from tests.support.twice import send_again
+from tests.support.pages.open_forms import form_with, posted, values_in
+from tests.support.pages.twice import send_again
 
 MOST_CONFIRMATIONS = 3
 

@@ -6,9 +6,9 @@ import re
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 
-from contests.contest_api.keys import create_key
+from contests.features.contest_api.keys import create_key
 from contests.models import Activity
-from tests.support.colleagues import accepting, link_in
+from tests.support.scenes.colleagues import accepting, link_in
 from tests.system.jury import dialogs
 from tests.system.jury.dialogs import typed_moment
 from tests.system.jury.model import Contest, Problem

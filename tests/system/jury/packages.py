@@ -4,7 +4,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from random import Random
 
-from tests.support.zip_files import zip_file
+from tests.support.problems.zip_files import zip_file
 
 
 class Shape(StrEnum):

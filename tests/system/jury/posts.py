@@ -5,7 +5,7 @@ import re
 
 from django.contrib import admin
 
-from tests.support.routes import bulk_action_names, jury_routes
+from tests.support.pages.routes import bulk_action_names, jury_routes
 from tests.system.jury import opening
 from tests.system.jury.steps import editing, grades, judging, late_work, open_pages, parts, publishing, removing, rulings, times
 

@@ -8,7 +8,7 @@ from random import Random
 
 from judging.models import Submission
 from tests import factories
-from tests.support.protocol import Api
+from tests.support.jobs.protocol import Api
 from tests.system.jury.packages import Package, Shape
 
 

@@ -12,7 +12,7 @@ from django.test import Client
 from django.urls import resolve
 
 from tests.factories import UserFactory, logged_in
-from tests.support.webhooks import Receiver
+from tests.support.services.webhooks import Receiver
 from tests.system.jury import dialogs
 from tests.system.jury.dialogs import Outcome, form_with, page, shown_moment, values_in
 from tests.system.jury.model import Contest, Problem

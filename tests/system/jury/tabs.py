@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from bs4 import Tag
 from django.test import Client
 
-from tests.support.open_forms import values_in
+from tests.support.pages.open_forms import values_in
 
 MARKS = {"form_token", "form_key", "effects_seen", "opened", "seen", "confirm", "reason"}
 SHOW_STORED_VALUES = ("/settings/", "/adjust/", "/change-times/")

@@ -15,10 +15,10 @@ from django.urls import resolve, reverse
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING
 from contests.changes.compare import compare
-from contests.clarifications import questions as clarifications
-from contests.gradebook.grades import give_grade
+from contests.features.clarifications import questions as clarifications
+from contests.features.gradebook.grades import give_grade
+from contests.features.onsite import printing
 from contests.models import (
     Activity,
     Assignment,
@@ -34,13 +34,13 @@ from contests.models import (
     VersionOrigin,
 )
 from contests.models.comments import LineComment
-from contests.onsite import printing
 from contests.pools.routing import assign
 from contests.problems import packages
 from contests.scoreboard.board import board_of
 from contests.situations.setup import read_setup
 from contests.situations.situation import State
 from contests.standings.points import Measure
+from contests.visibility.access import EVERYTHING
 from judging import queue, rejudging
 from judging.files import blob_name
 from judging.models import Job, Problem, Toolchain, Verification, VerificationItem, present_version
@@ -50,21 +50,21 @@ from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.models import Pool, Runner
 from tests import factories
 from tests.contests.changes.scene import HOUR, echo_package, judged, typed
-from tests.support import toolchains
-from tests.support.alert_receiver import receiving
-from tests.support.dropping import archive, drop_from_page, prepare_one, problem
-from tests.support.foreign_problems import dmoj_tests
-from tests.support.machines import reference_runner
-from tests.support.open_forms import form_with, posted, values_in
-from tests.support.queue import report
-from tests.support.reading import elements, words
-from tests.support.site import pdf
-from tests.support.standard_packages import standard
-from tests.support.tasks import run_tasks
-from tests.support.twice import send_again
-from tests.support.webhooks import some_message
-from tests.support.writing import Form
-from tests.support.written_problems import released_driver
+from tests.support.harness.tasks import run_tasks
+from tests.support.jobs.machines import reference_runner
+from tests.support.jobs.queue import report
+from tests.support.pages.open_forms import form_with, posted, values_in
+from tests.support.pages.reading import elements, words
+from tests.support.pages.site import pdf
+from tests.support.pages.twice import send_again
+from tests.support.problems.dropping import archive, drop_from_page, prepare_one, problem
+from tests.support.problems.foreign_problems import dmoj_tests
+from tests.support.problems.standard_packages import standard
+from tests.support.problems.writing import Form
+from tests.support.problems.written_problems import released_driver
+from tests.support.runner import toolchains
+from tests.support.services.alert_receiver import receiving
+from tests.support.services.webhooks import some_message
 from tests.system.jury.posts import SIMULATED, post_routes
 from tests.system.jury.session import PASSWORD
 

@@ -7,8 +7,8 @@ import os
 
 import pytest
 
-from tests.support.soundness import assert_sound
-from tests.support.webhooks import receiving
+from tests.support.jobs.soundness import assert_sound
+from tests.support.services.webhooks import receiving
 from tests.system.jury.session import Session
 from tests.system.jury.simulation import play, play_corrections
 

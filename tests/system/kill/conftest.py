@@ -5,9 +5,9 @@ import pytest
 
 from runners.agent.sandbox import cgroup
 from runners.models import Runner
-from tests.support import needs
-from tests.support.channel import serving
-from tests.support.patience import until
+from tests.support.harness import needs
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import serving
 from tests.system.kill.machines import Group, Machine
 
 

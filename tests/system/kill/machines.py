@@ -9,13 +9,13 @@ from pathlib import Path
 
 from django.db.models import Count
 
-from config import launch
+from config.launcher import launch
 from judging import queue
 from judging.models import Job, LeaseToken, Result
 from runners.agent.sandbox.hierarchy import find_hierarchy
 from runners.models import Runner
-from tests.support import needs
-from tests.support.patience import until
+from tests.support.harness import needs
+from tests.support.harness.patience import until
 
 
 class Machine:

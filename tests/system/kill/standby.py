@@ -16,11 +16,11 @@ from typing import Any
 
 import psycopg
 
-from config import launch
 from config.dev_postgres import binaries
 from config.dev_postgres.os_user import ENVIRONMENT, Account, account_for
-from tests.support.channel import free_port
-from tests.support.patience import until
+from config.launcher import launch
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import free_port
 
 SETTINGS = {"listen_addresses": "127.0.0.1", "fsync": "off", "shared_buffers": "32MB", "max_connections": "60", "wal_level": "replica"}
 

@@ -19,12 +19,12 @@ from judging.errors import StorageBusy
 from judging.models import Thread
 from judging.queue import Nothing
 from tests import factories
-from tests.support.channel import serving
-from tests.support.database_limits import bounded
-from tests.support.locks import until_waiting
-from tests.support.patience import until
-from tests.support.queue import claimed
-from tests.support.verb_scenes import Scene, stands
+from tests.support.harness.database_limits import bounded
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import serving
+from tests.support.jobs.locks import until_waiting
+from tests.support.jobs.queue import claimed
+from tests.support.jobs.verb_scenes import Scene, stands
 
 pytestmark = pytest.mark.quick
 

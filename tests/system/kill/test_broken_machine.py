@@ -11,14 +11,14 @@ import pytest
 from judging import queue
 from judging.models import Job, LeaseToken, Result
 from runners.models import Runner
-from tests.support import needs
-from tests.support.alert_receiver import receiving
-from tests.support.channel import serving
-from tests.support.fleets import Fleet
-from tests.support.ledger import equal
-from tests.support.machines import send
-from tests.support.patience import until
-from tests.support.runs import ADD, SUM
+from tests.support.harness import needs
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import serving
+from tests.support.jobs.fleets import Fleet
+from tests.support.jobs.ledger import equal
+from tests.support.jobs.machines import send
+from tests.support.scenes.runs import ADD, SUM
+from tests.support.services.alert_receiver import receiving
 from tests.system.kill.machines import Machine, most_failures_of_a_job, verdicts
 
 pytestmark = [pytest.mark.languages("python3", "c"), pytest.mark.exhaustive]

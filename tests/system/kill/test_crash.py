@@ -10,12 +10,12 @@ import psycopg
 import pytest
 from django.db import connection
 
-from config.backup import postgres
 from config.dev_postgres import binaries
 from config.dev_postgres.os_user import account_for
+from config.operations.backup import postgres
 from config.shared.database import database_now
-from contests.access import EVERYTHING
 from contests.scoreboard.board import board_of
+from contests.visibility.access import EVERYTHING
 from judging import queue
 from judging.errors import StorageUnavailable
 from judging.ledger import feed
@@ -23,9 +23,9 @@ from judging.ledger.audit import audit, run, shown
 from judging.models import Audit
 from judging.queue import Report
 from tests import factories
-from tests.support.contest_api import Tool
-from tests.support.patience import until
-from tests.support.site import files_apart
+from tests.support.apis.contest_api import Tool
+from tests.support.harness.patience import until
+from tests.support.pages.site import files_apart
 from tests.system.kill.standby import Server
 
 __all__ = ["files_apart"]  # The shared storage has the marker of another database.
@@ -156,7 +156,7 @@ def test_a_cursor_of_the_last_release_holds_until_a_restart(running):
 
 def test_the_event_feed_goes_on_from_its_token_and_has_the_verdict(server, running, monkeypatch):
     # The feed stores a stamp of the present minute. That commit would write the WAL which the crash must lose.
-    monkeypatch.setattr("contests.contest_api.feed.update.MINUTE_FORMAT", "always")
+    monkeypatch.setattr("contests.features.contest_api.feed.update.MINUTE_FORMAT", "always")
     tool = Tool.with_key(running.activity)
     tool.follow()
     accept_after_a_crash(server, running, look=tool.follow)

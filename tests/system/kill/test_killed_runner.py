@@ -8,7 +8,7 @@ from itertools import pairwise
 
 import pytest
 
-from config import launch
+from config.launcher import launch
 from contests.models import Assignment
 from judging import queue
 from judging.models import Job, ProblemVersion, Result, present_version
@@ -18,15 +18,15 @@ from runners.agent.running import RUN_TYPE
 from runners.agent.worker.spool import Spool
 from runners.models import Runner
 from tests import factories
-from tests.support.channel import OPERATOR, free_port, serving
-from tests.support.dropping import drop
-from tests.support.ledger import equal
-from tests.support.patience import until
-from tests.support.reading import words
-from tests.support.runs import ADD
-from tests.support.soundness import assert_sound
-from tests.support.standard_packages import GENERATOR, standard
-from tests.support.tasks import run_tasks
+from tests.support.harness.patience import until
+from tests.support.harness.tasks import run_tasks
+from tests.support.jobs.channel import OPERATOR, free_port, serving
+from tests.support.jobs.ledger import equal
+from tests.support.jobs.soundness import assert_sound
+from tests.support.pages.reading import words
+from tests.support.problems.dropping import drop
+from tests.support.problems.standard_packages import GENERATOR, standard
+from tests.support.scenes.runs import ADD
 
 # It asks at every pause, so that the test need not wait for that.
 AGENT = """
@@ -103,7 +103,7 @@ def verdicts(submission):
 
 @pytest.mark.parametrize("transport", ["rest", "channel"])
 def test_nothing_is_lost_stuck_or_judged_twice(lesson, gates, start, clock, monkeypatch, *, transport):
-    monkeypatch.setattr("contests.runs.limits.LIMITS.run_wait", timedelta(hours=1))
+    monkeypatch.setattr("contests.features.runs.limits.LIMITS.run_wait", timedelta(hours=1))
     teacher = factories.logged_in(factories.UserFactory(is_staff=True, is_superuser=True))
     drop(teacher, lesson.contest, other=standard() | {"files/gen.py": gates.before("generator", GENERATOR)})
     lacking = Assignment.objects.exclude(id=lesson.problem.id).get()

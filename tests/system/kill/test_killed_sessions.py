@@ -14,9 +14,9 @@ from django.test import TransactionTestCase
 from judging import queue
 from judging.errors import Refusal
 from runners.keys import new_id
-from tests.support.killing import Session, watched
-from tests.support.soundness import assert_sound
-from tests.support.verb_scenes import SCENES, Scene, idle, stands
+from tests.support.jobs.killing import Session, watched
+from tests.support.jobs.soundness import assert_sound
+from tests.support.jobs.verb_scenes import SCENES, Scene, idle, stands
 
 IN_GATE = {"submit", "claim", "report"}
 """What a contest is made of. All the others are examined by `manage.py test --all`."""

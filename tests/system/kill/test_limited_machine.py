@@ -8,9 +8,9 @@ import pytest
 from judging.models import LeaseToken
 from runners.models import Runner
 from tests import factories
-from tests.support.machines import alerts, send
-from tests.support.patience import until
-from tests.support.runs import SUM
+from tests.support.harness.patience import until
+from tests.support.jobs.machines import alerts, send
+from tests.support.scenes.runs import SUM
 from tests.system.kill.machines import most_failures_of_a_job, sandboxed, verdicts
 
 pytestmark = [pytest.mark.languages("python3", "c"), pytest.mark.exhaustive]

@@ -4,11 +4,11 @@ import pytest
 
 from judging import queue
 from judging.models import LeaseToken
-from tests.support import ledger
-from tests.support.judging import WITH_FOUR_CORES
-from tests.support.machines import alerts, send
-from tests.support.patience import until
-from tests.support.runs import ADD, SUM
+from tests.support.harness.patience import until
+from tests.support.jobs import ledger
+from tests.support.jobs.machines import alerts, send
+from tests.support.runner.judging import WITH_FOUR_CORES
+from tests.support.scenes.runs import ADD, SUM
 from tests.system.kill.machines import most_failures_of_a_job, sandboxed, verdicts
 
 pytestmark = [pytest.mark.languages("python3", "c"), pytest.mark.exhaustive]

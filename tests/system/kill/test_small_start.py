@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 
 from runners.agent.sandbox import cgroup
-from tests.support.runs import ADD, SUM
-from tests.support.standalone import standalone
-from tests.support.started_course import Course
+from tests.support.scenes.runs import ADD, SUM
+from tests.support.servers.standalone import standalone
+from tests.support.servers.started_course import Course
 
 pytestmark = [pytest.mark.languages("python3", "cpp"), pytest.mark.exhaustive]
 GIB = 1 << 30

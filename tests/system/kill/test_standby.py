@@ -21,12 +21,12 @@ import httpx
 import psycopg
 import pytest
 
-from config import launch
+from config.launcher import launch
 from contests.demo.seed import ACTIVITY, STUDENTS
-from tests.support.alert_receiver import receiving
-from tests.support.channel import serving
-from tests.support.patience import until
-from tests.support.streams import OpenStream, stream_address
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import serving
+from tests.support.pages.streams import OpenStream, stream_address
+from tests.support.services.alert_receiver import receiving
 from tests.system.kill.standby import Filled, Server, filled, prepared
 
 pytestmark = pytest.mark.exhaustive

@@ -17,9 +17,9 @@ from judging.channel.database import Barred, Database
 from judging.models import present_version
 from tests import factories
 from tests.contests.changes.scene import echo_package, typed
-from tests.support.contests import program
-from tests.support.open_forms import form_with, posted, values_in
-from tests.support.protocol import Api
+from tests.support.jobs.protocol import Api
+from tests.support.pages.open_forms import form_with, posted, values_in
+from tests.support.scenes.contests import program
 from tests.system.overlaps.scene import HOUR, PASSWORD
 
 MOST_QUESTIONS = 4

@@ -11,9 +11,9 @@ from django.db import OperationalError, connection, connections
 
 from contests.problems.holds import review_holds
 from judging.queue.lanes.idle import rest_lanes
-from tests.support.locks import PATIENCE_SECONDS
-from tests.support.patience import until
-from tests.support.soundness import BREACHES
+from tests.support.harness.patience import until
+from tests.support.jobs.locks import PATIENCE_SECONDS
+from tests.support.jobs.soundness import BREACHES
 from tests.system.overlaps.calls import CALLS, OTHERS, UNCHANGED
 
 CLAIMS = {"claim", "claim as a fallback"}

@@ -22,8 +22,8 @@ from runners import channel_keys, keys
 from runners.models import Loan, Pool, Runner
 from tests import factories
 from tests.contests.changes.scene import echo_package
-from tests.support.emptying import KEPT
-from tests.support.fleets import Fleet
+from tests.support.harness.emptying import KEPT
+from tests.support.jobs.fleets import Fleet
 
 HOUR = timedelta(hours=1)
 PASSWORD = "a long password of the tests"

@@ -23,11 +23,11 @@ from judging.senders import after_senders
 from judging.transactions import joint_transaction
 from runners.models import Pool, Runner
 from tests import factories
-from tests.support.holds import leave_out_trials
-from tests.support.locks import in_own_session, until_waiting
-from tests.support.meeting import thread_locked
-from tests.support.open_forms import OpenForm, form_with, posted, values_in
-from tests.support.reading import words
+from tests.support.harness.holds import leave_out_trials
+from tests.support.jobs.locks import in_own_session, until_waiting
+from tests.support.jobs.meeting import thread_locked
+from tests.support.pages.open_forms import OpenForm, form_with, posted, values_in
+from tests.support.pages.reading import words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 PASSWORD = "a long password of the tests"

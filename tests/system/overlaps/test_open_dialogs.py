@@ -10,7 +10,6 @@ from django.contrib.auth.models import User
 from config.shared.admin.action_views import ActionView
 from config.shared.database import database_now
 from config.shared.signing import signed
-from contests.access import Role, Window
 from contests.admin.shared.time_change import TimeChangeForm
 from contests.models import Activity, Assignment, Interruption, Round
 from contests.pools.routing import assign
@@ -18,13 +17,14 @@ from contests.schedule.clock_changes import GoOn, Interrupt
 from contests.schedule.contest_changes import AddMinutes, SetTimes
 from contests.schedule.part_changes import GiveExtraTime, MoveProblem, SavePart
 from contests.schedule.store import change_times, schedule_of, start_window
+from contests.visibility.access import Role, Window
 from judging.admin.sent_once import SAVED_ALREADY
 from tests import factories
 from tests.contests.changes.scene import dialog, typed
-from tests.support.classes import as_class
-from tests.support.locks import in_own_session
-from tests.support.open_forms import OpenForm, posted
-from tests.support.reading import elements, words
+from tests.support.jobs.locks import in_own_session
+from tests.support.pages.open_forms import OpenForm, posted
+from tests.support.pages.reading import elements, words
+from tests.support.scenes.classes import as_class
 
 MINUTE, HOUR = timedelta(minutes=1), timedelta(hours=1)
 QUARTER = 15 * MINUTE

@@ -5,9 +5,9 @@ from functools import partial
 import pytest
 
 from judging.queue.lanes.idle import rest_lanes
-from tests.support.levels import first_in_gate
-from tests.support.locks import no_deadlock
-from tests.support.soundness import assert_sound
+from tests.support.harness.levels import first_in_gate
+from tests.support.jobs.locks import no_deadlock
+from tests.support.jobs.soundness import assert_sound
 from tests.system.overlaps.calls import ACTIONS, ON_FLEETS, ON_POOLS, ON_RUNNERS, partners_of
 from tests.system.overlaps.overlapping import Pair, two_threads, untrue_refusals
 from tests.system.overlaps.scene import Scene, Snapshot

@@ -14,19 +14,19 @@ from contests.models import AllowedTwin, Assignment, ContestOptions, Participant
 from contests.pools.routing import assign
 from contests.problems import sharing
 from contests.schedule.store import start_window
-from contests.secrecy import OwnSubmissions
 from contests.site.viewer import viewer_as
 from contests.situations import missed, stopped_teams
 from contests.situations.settled import Cause, settlement_of
 from contests.standings.timetable import Window
 from contests.submissions.submit import submit
 from contests.submissions.team_report import report_of
+from contests.visibility.secrecy import OwnSubmissions
 from judging import queue
 from judging.queue import Report, SourceFile
 from judging.transactions import joint_transaction
 from tests import factories
-from tests.support.parts import give_extra_time, save_part
-from tests.support.site import with_statements
+from tests.support.pages.site import with_statements
+from tests.support.scenes.parts import give_extra_time, save_part
 from tests.system.secrets_kept.model import HOUR, Cell, Contest, Model
 
 MINUTE = timedelta(minutes=1)

@@ -32,9 +32,12 @@ def module_of(path: Path) -> str:
     return ".".join(path.relative_to(PROJECT).with_suffix("").parts).removesuffix(".__init__")
 
 
-def part_of(module, package):
-    """Return the folder or file directly below the package that holds the module, or None."""
-    return module.removeprefix(f"{package}.").split(".")[0] if module.startswith(f"{package}.") else None
+def is_within(module, package):
+    return f"{module}.".startswith(f"{package}.")
+
+
+def feature_of(module):
+    return next((feature for feature in FEATURES if is_within(module, feature)), None)
 
 
 def test_the_contracts_of_imports_are_kept():
@@ -52,9 +55,11 @@ def test_no_files_import_each_other_in_a_circle(imports):
 def test_each_part_of_contests_has_a_floor_or_is_a_feature(imports):
     [floors] = [contract["layers"] for contract in LINTER["contracts"] if contract.get("containers") == ["contests"]]
 
-    parts = {f"contests.{part}" for module in imports if (part := part_of(module, "contests"))}
+    core = [module for module in imports if module.startswith("contests.") and not feature_of(module)]
 
-    assert parts - {f"contests.{floor}" for floor in floors} == set(FEATURES)
+    unplaced = [module for module in core if not any(is_within(module, f"contests.{floor}") for floor in floors)]
+
+    assert sorted(unplaced) == ["contests.features", "contests.visibility"]
 
 
 def test_only_features_that_declare_it_import_a_feature(imports):
@@ -62,19 +67,19 @@ def test_only_features_that_declare_it_import_a_feature(imports):
     TopologicalSorter(needs).prepare()
     strangers = []
     for module, imported in imports.items():
-        own = f"contests.{part_of(module, 'contests')}"
-        met = {f"contests.{part_of(name, 'contests')}" for name in imported} & needs.keys()
+        own = feature_of(module)
+        met = set(map(feature_of, imported)) - {None}
         # The demo plays a contest with all of them.
-        if own != "contests.demo":
+        if not is_within(module, "contests.demo"):
             strangers += [f"{module} imports {feature}" for feature in met - {own, *needs.get(own, ())}]
 
     assert strangers == []
 
 
 NAMES_OF = {
-    "comments": r"contests[./]comments|comments/|LineComment|linecomment|line_comments|comment_|_comment\b|\bdiscussion|[Cc]ommented",
-    "runs": r"contests[./]runs|\bruns/|RUN_TYPE|RunLane|\bRun\.objects|runs_of|for_runs|start_run|options\.runs|\brun_(input|wait)",
-    "similarity": r"contests[./]similarity|similarity/|SimilarityReport|jury_similar|[\"']similar[\"']|[Ss]imilar programs",
+    "comments": r"features[./]comments|comments/|LineComment|linecomment|line_comments|comment_|_comment\b|\bdiscussion|[Cc]ommented",
+    "runs": r"features[./]runs|\bruns/|RUN_TYPE|RunLane|\bRun\.objects|runs_of|for_runs|start_run|options\.runs|\brun_(input|wait)",
+    "similarity": r"features[./]similarity|similarity/|SimilarityReport|jury_similar|[\"']similar[\"']|[Ss]imilar programs",
 }
 """How code, templates and scripts would name a feature. The plain words also mean other things.
 
@@ -82,22 +87,24 @@ Any other feature is looked for by its package and its folders.
 """
 EXCEPTIONS = {
     "solutions": {"contests/importing/problems/joining.py"},  # A folder in a dropped package.
-    "toolchains": {"config/backup/archive.py"},  # The folder beside the daily backups.
+    "toolchains": {"config/operations/backup/archive.py"},  # The folder beside the daily backups.
     "publishing": {"contests/standings/anchored.py"},  # A comment, which says where the server does the same.
 }
 # The runner is a program of its own, and an importer reads comments in other people's files.
 MAY_NAME = re.compile(r"config/features\.py|.*/(models|migrations|locale|vendor)/|runners/agent/|contests/importing/(formats|teams)/")
 
 
-@pytest.mark.parametrize("feature", [name.removeprefix("contests.") for name in FEATURES])
-def test_no_file_outside_a_features_folders_names_it(feature):
+@pytest.mark.parametrize("app", FEATURES)
+def test_no_file_outside_a_features_folders_names_it(app):
     """The demo and the features that declare a need of it may."""
-    needing = [name.removeprefix("contests.") for name in FEATURES if f"contests.{feature}" in AppConfig.create(name).needs]
+    feature = app.rpartition(".")[2]
+    needing = [name.rpartition(".")[2] for name in FEATURES if app in AppConfig.create(name).needs]
     own = {feature, *needing} if feature in NAMES_OF else {feature, "demo", *needing}
-    names = re.compile(NAMES_OF.get(feature, rf"contests[./]{feature}\b|[\"']{feature}/"))
+    names = re.compile(NAMES_OF.get(feature, rf"(contests|features)[./]{feature}\b|[\"']{feature}/"))
     folders = ("config", "contests", "judging", "runners", "templates")
     files = [path for folder in folders for path in (PROJECT / folder).rglob("*") if path.suffix in {".py", ".html", ".js", ".css", ".sql"}]
-    outside = {path.relative_to(PROJECT).as_posix(): path for path in files if own.isdisjoint(path.relative_to(PROJECT).parts[:2])}
+    named = {path.relative_to(PROJECT).as_posix(): path for path in files}
+    outside = {name: path for name, path in named.items() if name.replace("features/", "").split("/")[1] not in own}
 
     naming = [name for name, path in outside.items() if not MAY_NAME.match(name) and names.search(path.read_text())]
 
@@ -111,14 +118,15 @@ def test_every_panel_has_a_place_and_every_place_a_panel():
 
 
 def test_pages_streams_and_apis_leave_exams_to_the_core():
-    """They get a team's submissions from contests/secrecy.py, and boards from contests/scoreboard/."""
+    """They get a team's submissions from contests/visibility/secrecy.py, and boards from contests/scoreboard/."""
     deciding = re.compile(r"shows_results|withheld_parts|access\.withheld|Feedback\.EXAM")
-    of_the_core = ("access", "hidden_twins", "secrecy", "scoreboard", "schedule", "situations")
-    above = [path for path in SOURCES if part_of(module_of(path), "contests") not in (None, *of_the_core)]
+    of_the_core = re.compile(r"contests\.(visibility$|visibility\.(access|hidden_twins|secrecy)|scoreboard|schedule|situations)\b")
+    in_contests = [path for path in SOURCES if module_of(path).startswith("contests.")]
+    above = [path for path in in_contests if not of_the_core.match(module_of(path))]
     for_teams = [path for path in above if "admin" not in module_of(path).split(".")]
 
     assert [path for path in above if deciding.search(path.read_text())] == []
-    reads_all = re.compile(r"^from contests.visibility import (\([^)]*|.*)\bsubmissions_in\b", re.MULTILINE)
+    reads_all = re.compile(r"^from contests.visibility.lookups import (\([^)]*|.*)\bsubmissions_in\b", re.MULTILINE)
     for_operators_too = [PROJECT / "contests/api/rejudgings.py", PROJECT / "contests/api/submissions.py"]
     assert [path for path in for_teams if reads_all.search(path.read_text())] == for_operators_too
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import yaml
 
-from config.launch import PROJECT as ROOT
+from config.launcher.launch import PROJECT as ROOT
 from config.manual import sources
 
 PAGES = [

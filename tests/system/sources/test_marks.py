@@ -3,7 +3,7 @@
 import ast
 from pathlib import Path
 
-from tests.support.levels import JOURNEYS
+from tests.support.harness.levels import JOURNEYS
 
 ROOT = Path(__file__).parents[3]
 END_TO_END = (*JOURNEYS, "tests/system/browser/")

@@ -2,7 +2,7 @@
 
 import re
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 
 
 def is_one_function_under_a_comment(file):

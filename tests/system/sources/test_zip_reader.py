@@ -2,7 +2,7 @@
 
 import ast
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 
 MAY_READ = {
     "runners/agent/packages/zip_reader.py",

@@ -3,8 +3,8 @@
 from dataclasses import dataclass, replace
 
 from tests import factories
-from tests.support.machines import describe, reference_runner
-from tests.support.protocol import Api
+from tests.support.jobs.machines import describe, reference_runner
+from tests.support.jobs.protocol import Api
 from tests.system.term.model import Basis, Judging
 from tests.system.term.truth import ACCEPTED, CPP, CPYTHON, PYPY, RELEASES, Flaw, read_package, read_source
 

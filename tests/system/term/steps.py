@@ -17,8 +17,8 @@ from contests.models import Assignment
 from judging.files import blob_name
 from judging.models import present_version
 from judging.queue.missing_files import resume_found
-from tests.support.open_forms import values_in
-from tests.support.writing import Form
+from tests.support.pages.open_forms import values_in
+from tests.support.problems.writing import Form
 from tests.system.jury.dialogs import take_messages, text_of, typed_moment
 from tests.system.term.model import CHECKER, GIVEN_UP, Problem, Submission, failure_of
 from tests.system.term.runner import LEASE_SECONDS

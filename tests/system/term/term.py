@@ -19,9 +19,9 @@ from judging.periodic.idle_steps import IdleSteps
 from judging.periodic.run import run_periodic
 from judging.rules.states import JobState
 from tests.factories import ParticipantFactory, UserFactory, logged_in
-from tests.support.open_forms import form_with, posted, values_in
-from tests.support.reading import elements, texts
-from tests.support.tasks import run_tasks, waiting_tasks
+from tests.support.harness.tasks import run_tasks, waiting_tasks
+from tests.support.pages.open_forms import form_with, posted, values_in
+from tests.support.pages.reading import elements, texts
 from tests.system.jury.dialogs import take_messages, text_of, typed_moment
 from tests.system.jury.session import field_in
 from tests.system.term.model import Contest, Problem, Submission, Trials

@@ -6,7 +6,7 @@ import zipfile
 from dataclasses import dataclass
 from enum import Enum, auto
 
-from tests.support.dropping import archive
+from tests.support.problems.dropping import archive
 
 ACCEPTED, WRONG_ANSWER, TIME_LIMIT = "Accepted", "Wrong answer", "Time limit exceeded"
 CPP, CPYTHON, PYPY = "cpp", "python3", "pypy3"

@@ -11,8 +11,8 @@ from urllib.parse import urljoin
 
 from playwright.sync_api import sync_playwright
 
-from config.launch import PROJECT
-from tests.support import needs
+from config.launcher.launch import PROJECT
+from tests.support.harness import needs
 from tests.system.tutorials.screenshots import save_picture
 from tests.system.tutorials.terminal import new_terminal
 

@@ -7,7 +7,7 @@ the order of the text. So neither the text nor the pages can change without the 
 import re
 from collections import deque
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from tests.system.tutorials.screenshots import save_picture
 
 PATIENCE_MS = 90_000

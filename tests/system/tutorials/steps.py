@@ -2,7 +2,7 @@
 
 import re
 
-from tests.support.patience import until
+from tests.support.harness.patience import until
 from tests.system.browser.asking import told
 
 PASSWORD = "chalk and blackboard"

@@ -12,7 +12,7 @@ import time
 from pathlib import Path
 
 from config import dev_postgres
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 
 PATIENCE_SECONDS = 600
 TUTORIALS_URL = "http://127.0.0.1:8000"

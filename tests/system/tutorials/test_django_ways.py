@@ -24,11 +24,11 @@ from websockets.sync.client import connect
 
 from config import dev_postgres
 from config.dev_postgres import paths, server
-from config.launch import PROJECT
-from tests.support import needs
-from tests.support.channel import free_port
-from tests.support.dropping import archive, problem
-from tests.support.patience import until
+from config.launcher.launch import PROJECT
+from tests.support.harness import needs
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import free_port
+from tests.support.problems.dropping import archive, problem
 from tests.system.tutorials.reader import PATIENCE_MS
 
 pytestmark = pytest.mark.exhaustive

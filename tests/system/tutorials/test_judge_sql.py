@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support import needs
+from tests.support.harness import needs
 from tests.system.tutorials.reader import Reader
 from tests.system.tutorials.steps import open_page, start_site, text_of
 

@@ -6,9 +6,9 @@ import pytest
 from playwright.sync_api import expect
 
 from runners.agent.errors import EXIT_REVOKED
-from tests.support import needs
-from tests.support.channel import free_port
-from tests.support.patience import until
+from tests.support.harness import needs
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import free_port
 from tests.system.browser.asking import told
 from tests.system.tutorials.reader import Reader
 

@@ -11,11 +11,11 @@ from pathlib import Path
 
 import pytest
 
-from config.launch import PROJECT
-from tests.support import needs
-from tests.support.dropping import archive, problem
-from tests.support.standalone import standalone
-from tests.support.tools import tool_folder
+from config.launcher.launch import PROJECT
+from tests.support.harness import needs
+from tests.support.harness.tools import tool_folder
+from tests.support.problems.dropping import archive, problem
+from tests.support.servers.standalone import standalone
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.exhaustive]
 PAGE = PROJECT / "docs/tutorials/use-the-api.md"

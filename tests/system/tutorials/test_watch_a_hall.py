@@ -14,8 +14,8 @@ from judging.capacity.backlogs import backlogs
 from judging.models import LedgerRecord
 from runners.models import Pool, Runner
 from tests import factories
-from tests.support.browser import PHONE
-from tests.support.three_pools import ThreePools
+from tests.support.jobs.three_pools import ThreePools
+from tests.support.pages.browser import PHONE
 from tests.system.tutorials.screenshots import box_of, save_picture
 
 pytestmark = [pytest.mark.browser, pytest.mark.exhaustive]

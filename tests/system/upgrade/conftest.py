@@ -9,9 +9,9 @@ from django.conf import settings
 from django.core.management import call_command
 from django.test import override_settings
 
-from tests.support import own_site
-from tests.support.releases import FOLDER, copy_database, every_release_and_backup, new_database, restored, schema, using
-from tests.support.template_database import made_once, template
+from tests.support.harness import own_site
+from tests.support.harness.template_database import made_once, template
+from tests.support.servers.releases import FOLDER, copy_database, every_release_and_backup, new_database, restored, schema, using
 
 
 @pytest.fixture(scope="module", params=every_release_and_backup())

@@ -9,8 +9,8 @@ from django.db import connection
 
 from judging.files.blobs import blob_name
 from judging.models import ProblemVersion
-from tests.support.ledger import equal
-from tests.support.releases import FIRST, restored, rows, schema, using
+from tests.support.jobs.ledger import equal
+from tests.support.servers.releases import FIRST, restored, rows, schema, using
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

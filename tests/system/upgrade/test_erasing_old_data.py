@@ -10,13 +10,13 @@ from django.core.files.storage import default_storage
 from contests.models import Participant, Publication
 from judging.models import Submission
 from runners.agent.running import RUN_TYPE
-from tests.support import marks
-from tests.support.checker import checked, publish
-from tests.support.contests import PASSWORD, logged_in
-from tests.support.ledger import equal
-from tests.support.operating import run
-from tests.support.reading import words
-from tests.support.releases import FOURTH
+from tests.support.jobs import marks
+from tests.support.jobs.ledger import equal
+from tests.support.pages.reading import words
+from tests.support.scenes.checker import checked, publish
+from tests.support.scenes.contests import PASSWORD, logged_in
+from tests.support.servers.operating import run
+from tests.support.servers.releases import FOURTH
 
 pytestmark = [
     pytest.mark.django_db(transaction=True),

@@ -20,16 +20,16 @@ import httpx
 import pytest
 
 from config import dev_postgres
-from config.launch import PROJECT
-from tests.support import needs
-from tests.support.patience import until
-from tests.support.releases import FOLDER, RELEASES
+from config.launcher.launch import PROJECT
+from tests.support.harness import needs
+from tests.support.harness.patience import until
+from tests.support.servers.releases import FOLDER, RELEASES
 
 AS_DIRECTOR = """
 from django.contrib.auth.models import User
 from django.urls import reverse
 from tests.factories import logged_in
-from tests.support.open_forms import OpenForm
+from tests.support.pages.open_forms import OpenForm
 
 browser = logged_in(User.objects.get(username="director"))
 OpenForm(browser, reverse("admin:judging_installation_{action}")).save()

@@ -10,15 +10,15 @@ from django.db import connection
 from django.db.migrations.recorder import MigrationRecorder
 from psycopg.conninfo import make_conninfo
 
-from config.launch import PROJECT
+from config.launcher.launch import PROJECT
 from contests.tasks.tables import rows as task_rows
 from contests.tasks.worker import Worker
 from judging.schema import is_from_newer_version
 from runners.agent import VERSION
-from tests.support.levels import first_in_gate
-from tests.support.releases import FIRST, new_database, restored, rows, using
-from tests.support.sample_tasks import fail
-from tests.support.template_database import template
+from tests.support.harness.levels import first_in_gate
+from tests.support.harness.sample_tasks import fail
+from tests.support.harness.template_database import template
+from tests.support.servers.releases import FIRST, new_database, restored, rows, using
 
 REFUSAL = f"A newer version of Assize has migrated this database, so Assize {VERSION} in {PROJECT} refuses to work on it."
 

@@ -10,9 +10,9 @@ from contests.models import Publication
 from contests.publishing.proof import write_ledger
 from contests.standings import __main__ as standings
 from contests.submissions.erase import erase_participant
-from tests.support.checker import publish, seal_again
-from tests.support.contests import logged_in
-from tests.support.releases import FIRST, THIRD
+from tests.support.scenes.checker import publish, seal_again
+from tests.support.scenes.contests import logged_in
+from tests.support.servers.releases import FIRST, THIRD
 
 PARTLY_EQUAL = 3
 

@@ -14,7 +14,7 @@ from django.utils import timezone
 from contests.accounts import logins
 from contests.models import AccountOwner, Participant, Registration
 from tests.factories import ActivityFactory, OrganizationFactory, ParticipantFactory, UserFactory
-from tests.support.releases import FIRST, SECOND, THIRD, restored, using
+from tests.support.servers.releases import FIRST, SECOND, THIRD, restored, using
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

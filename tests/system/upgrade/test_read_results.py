@@ -4,7 +4,7 @@ import pytest
 from django.db.models import Q
 
 from contests.models import ContestSubmission, Participant, ReadResult
-from tests.support.releases import RELEASES, SEVENTH
+from tests.support.servers.releases import RELEASES, SEVENTH
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

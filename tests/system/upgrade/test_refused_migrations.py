@@ -9,12 +9,12 @@ from django.core.management import CommandError, call_command
 from django.db import connection
 from django.db.migrations.recorder import MigrationRecorder
 
-from config.doctor.database import check_migrations
+from config.operations.doctor.database import check_migrations
 from judging.schema import why_migrate
 from judging.sql import functions
 from runners.agent.versions import oldest_first
-from tests.support.releases import new_database, using
-from tests.support.template_database import template
+from tests.support.harness.template_database import template
+from tests.support.servers.releases import new_database, using
 
 NEWER_FUNCTION = "CREATE OR REPLACE FUNCTION judge_is_fault(p_failure text) RETURNS boolean LANGUAGE sql AS 'SELECT true'"
 

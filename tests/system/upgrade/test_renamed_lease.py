@@ -7,7 +7,7 @@ from django.core.management import call_command
 from django.db import connection
 
 from judging.models import LeaseToken
-from tests.support.releases import THIRD, restored, using
+from tests.support.servers.releases import THIRD, restored, using
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

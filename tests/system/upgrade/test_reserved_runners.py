@@ -9,7 +9,7 @@ from django.db import connection
 from contests.models import Activity
 from contests.pools import reservation
 from runners.models import Loan, Runner
-from tests.support.releases import THIRD, restored, using
+from tests.support.servers.releases import THIRD, restored, using
 
 pytestmark = pytest.mark.django_db(transaction=True)
 RESERVE = """

@@ -8,19 +8,19 @@ from django.core.management import call_command
 
 from config.shared.database import database_now
 from contests import publishing
-from contests.access import EVERYTHING
 from contests.models import Activity, Assignment, Participant, Publication, VersionOrigin
 from contests.scoreboard.board import board_of
 from contests.standings import __main__ as standings
+from contests.visibility.access import EVERYTHING
 from judging.files import open_file
 from judging.ledger.audit import audit
 from judging.models import AuditResult, StoredFile
-from tests.support.contests import API, logged_in
-from tests.support.reading import elements, words
-from tests.support.releases import FOURTH, FOURTH_BACKUP
-from tests.support.runs import connected
-from tests.support.tasks import run_tasks
-from tests.support.writing import Form
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.reading import elements, words
+from tests.support.problems.writing import Form
+from tests.support.scenes.contests import API, logged_in
+from tests.support.scenes.runs import connected
+from tests.support.servers.releases import FOURTH, FOURTH_BACKUP
 
 pytestmark = [
     pytest.mark.django_db(transaction=True),

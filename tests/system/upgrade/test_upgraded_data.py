@@ -25,10 +25,10 @@ from judging.models import AuditResult, Job, Rejudging, StorageMarker, Submissio
 from runners import channel_keys
 from runners.agent.running import RUN_TYPE
 from runners.models import Pool
-from tests.support.contests import API, logged_in, program
-from tests.support.ledger import damage, diverged, records
-from tests.support.reading import words
-from tests.support.releases import (
+from tests.support.jobs.ledger import damage, diverged, records
+from tests.support.pages.reading import words
+from tests.support.scenes.contests import API, logged_in, program
+from tests.support.servers.releases import (
     BACKUPS,
     FIFTH,
     FIRST,

@@ -13,11 +13,11 @@ from contests.submissions.rejudge_outdated import rejudge_outdated
 from judging import queue
 from judging.models import Incident, Job, RejudgingItem, Submission
 from tests.factories import logged_in
-from tests.support import queue as verbs
-from tests.support.ledger import equal
-from tests.support.machines import reference_runner
-from tests.support.reading import words
-from tests.support.releases import ELEVENTH, since
+from tests.support.jobs import queue as verbs
+from tests.support.jobs.ledger import equal
+from tests.support.jobs.machines import reference_runner
+from tests.support.pages.reading import words
+from tests.support.servers.releases import ELEVENTH, since
 
 pytestmark = [
     pytest.mark.django_db(transaction=True),

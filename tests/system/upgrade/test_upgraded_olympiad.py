@@ -9,16 +9,16 @@ from django.test import Client
 
 from config.shared.database import database_now
 from contests import publishing
-from contests.access import EVERYTHING
 from contests.models import Activity, Publication, VersionOrigin
 from contests.scoreboard.board import board_of
 from contests.standings import __main__ as standings
+from contests.visibility.access import EVERYTHING
 from judging.files import open_file
 from judging.models import StoredFile
-from tests.support.contest_api import Tool
-from tests.support.contests import API, logged_in
-from tests.support.reading import words
-from tests.support.releases import THIRD, THIRD_BACKUP
+from tests.support.apis.contest_api import Tool
+from tests.support.pages.reading import words
+from tests.support.scenes.contests import API, logged_in
+from tests.support.servers.releases import THIRD, THIRD_BACKUP
 
 pytestmark = [
     pytest.mark.django_db(transaction=True),

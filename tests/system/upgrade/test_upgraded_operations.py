@@ -6,21 +6,21 @@ from django.db import connection
 from django.db.models import F
 from django.urls import reverse
 
+from contests.features.webhooks import managing
 from contests.models import MessageState, Participant, Webhook
 from contests.submissions.erase import erase_participant
-from contests.webhooks import managing
 from judging.alerts.current import current_alerts
 from judging.alerts.news import GRACE
 from judging.alerts.receivers import Address, Reached
 from judging.alerts.watch import watch
 from judging.models import ApiToken, Incident, KeptAnswer
 from runners.models import Runner
-from tests.support import webhooks
-from tests.support.contests import logged_in
-from tests.support.machines import FULL
-from tests.support.reading import words
-from tests.support.releases import SEVENTH, SIXTH, since
-from tests.support.tokens import post, showing
+from tests.support.apis.tokens import post, showing
+from tests.support.jobs.machines import FULL
+from tests.support.pages.reading import words
+from tests.support.scenes.contests import logged_in
+from tests.support.servers.releases import SEVENTH, SIXTH, since
+from tests.support.services import webhooks
 
 pytestmark = pytest.mark.django_db(transaction=True)
 since_0_5 = since(SIXTH)

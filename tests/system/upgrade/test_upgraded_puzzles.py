@@ -13,11 +13,11 @@ from contests.models import Publication
 from contests.standings import __main__ as standings
 from judging import queue
 from tests.factories import logged_in
-from tests.support.machines import reference_runner
-from tests.support.own_types import GOLF
-from tests.support.reading import texts, words
-from tests.support.releases import EIGHTH, since
-from tests.support.tokens import post
+from tests.support.apis.tokens import post
+from tests.support.jobs.machines import reference_runner
+from tests.support.pages.reading import texts, words
+from tests.support.problems.own_types import GOLF
+from tests.support.servers.releases import EIGHTH, since
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("upgraded_site"), since(EIGHTH)]
 

@@ -17,14 +17,14 @@ from judging.queue.missing_files import misses, resume_found
 from judging.queue.runners.pools import resume_pool
 from runners.models import Pool
 from tests.factories import logged_in
-from tests.support import queue as verbs
-from tests.support.contests import API, program
-from tests.support.ledger import equal
-from tests.support.machines import reference_runner
-from tests.support.open_forms import OpenForm
-from tests.support.rankings import grades_of
-from tests.support.reading import words
-from tests.support.releases import TWELFTH, since
+from tests.support.jobs import queue as verbs
+from tests.support.jobs.ledger import equal
+from tests.support.jobs.machines import reference_runner
+from tests.support.pages.open_forms import OpenForm
+from tests.support.pages.reading import words
+from tests.support.scenes.contests import API, program
+from tests.support.scenes.rankings import grades_of
+from tests.support.servers.releases import TWELFTH, since
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("upgraded_site"), since(TWELFTH)]
 MIB = 1 << 20

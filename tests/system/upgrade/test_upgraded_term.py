@@ -11,19 +11,19 @@ from django.test import Client
 
 from config.shared.database import database_now
 from contests import publishing
-from contests.access import EVERYTHING
 from contests.models import Activity, Publication
 from contests.scoreboard.board import board_of
 from contests.standings import __main__ as standings
+from contests.visibility.access import EVERYTHING
 from judging.files import open_file
 from judging.ledger.audit import audit
 from judging.ledger.replay.export_file import read_anchors
 from judging.models import AuditResult, StoredFile
 from tests.factories import logged_in
-from tests.support.fleets import Fleet
-from tests.support.reading import texts, words
-from tests.support.releases import FIFTH, FIFTH_BACKUP, schema, since
-from tests.support.writing import Form
+from tests.support.jobs.fleets import Fleet
+from tests.support.pages.reading import texts, words
+from tests.support.problems.writing import Form
+from tests.support.servers.releases import FIFTH, FIFTH_BACKUP, schema, since
 
 pytestmark = [
     pytest.mark.django_db(transaction=True),

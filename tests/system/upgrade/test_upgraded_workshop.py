@@ -18,14 +18,14 @@ from judging.models import AlertPeriod
 from judging.queue.runners.loans import return_loans
 from runners.models import Runner
 from tests.factories import logged_in
-from tests.support.checker import checked, publish
-from tests.support.machines import reference_runner
-from tests.support.open_forms import form_with, values_in
-from tests.support.rankings import grades_of, ranking_of
-from tests.support.reading import attributes, words
-from tests.support.releases import NINTH, RELEASES, TWELFTH, only, since
-from tests.support.tasks import run_tasks
-from tests.support.tokens import post
+from tests.support.apis.tokens import post
+from tests.support.harness.tasks import run_tasks
+from tests.support.jobs.machines import reference_runner
+from tests.support.pages.open_forms import form_with, values_in
+from tests.support.pages.reading import attributes, words
+from tests.support.scenes.checker import checked, publish
+from tests.support.scenes.rankings import grades_of, ranking_of
+from tests.support.servers.releases import NINTH, RELEASES, TWELFTH, only, since
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("upgraded_site")]
 

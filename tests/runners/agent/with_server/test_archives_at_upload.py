@@ -7,8 +7,8 @@ import pytest
 
 from judging.files import package_check
 from tests.runners.agent.odd_zips import damaged_zips, zip_with_nameless_entry
-from tests.support.judging import packed
-from tests.support.levels import first_in_gate
+from tests.support.harness.levels import first_in_gate
+from tests.support.runner.judging import packed
 
 
 def faults(content):

@@ -14,8 +14,8 @@ from runners.agent.programs.places import Places
 from runners.agent.programs.stopwatch import Stopwatch
 from runners.agent.worker import give_way
 from tests import factories
-from tests.support.judging import never
-from tests.support.runs import ADD
+from tests.support.runner.judging import never
+from tests.support.scenes.runs import ADD
 
 pytestmark = pytest.mark.quick
 

@@ -8,7 +8,7 @@ import pytest
 from django.test import Client
 from django.urls import reverse
 
-from config import launch
+from config.launcher import launch
 from judging import queue
 from judging.models import Verification
 from runners.agent.sandbox.hierarchy import find_hierarchy
@@ -18,10 +18,10 @@ from runners.models import Runner
 from tests import factories
 from tests.factories import UserFactory
 from tests.runners.agent.icpc import ADD, legacy, written
-from tests.support.channel import serving
-from tests.support.judging import zipped
-from tests.support.patience import until
-from tests.support.reading import words
+from tests.support.harness.patience import until
+from tests.support.jobs.channel import serving
+from tests.support.pages.reading import words
+from tests.support.runner.judging import zipped
 
 WRONG_THEN_SLOW = "a, b = map(int, input().split())\nif a == 20: print(0)\nelse:\n    while a == 5: pass\n    print(a + b)\n"
 JURY = {

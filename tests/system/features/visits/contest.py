@@ -11,11 +11,11 @@ from django.http import QueryDict
 from django.test import Client
 
 from config.shared.database import database_now
-from contests.access import Role
 from contests.models import Activity, Participant
 from contests.site.live.subscription import Reader, Subscription
 from contests.site.live.watch import ContestWatch
 from contests.submissions.erase import erase_participant
+from contests.visibility.access import Role
 from tests import factories
 from tests.system.features.visits.crawling import crawl
 from tests.system.features.visits.cup import team_in_a_contest

@@ -6,7 +6,7 @@ import django
 
 django.setup()
 
-from contests.notepad.models import Note
+from contests.features.notepad.models import Note
 from django.core.management import call_command
 from django.utils import timezone
 

@@ -13,7 +13,7 @@ from django.db import transaction
 
 from contests.submissions.rulings import set_verdict
 from judging.transactions import joint_transaction
-from tests.support.reading import texts
+from tests.support.pages.reading import texts
 from tests.system.jury.outside.school import CLASSES, PUPILS, School
 
 

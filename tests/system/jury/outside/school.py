@@ -11,8 +11,8 @@ from judging import queue
 from judging.models import Job, facts_of
 from judging.queue import Report
 from tests import factories
-from tests.support.holds import leave_out_trials
-from tests.support.writing import Form
+from tests.support.harness.holds import leave_out_trials
+from tests.support.problems.writing import Form
 from tests.system.jury import dialogs
 
 DAY = timedelta(days=1)

@@ -4,8 +4,8 @@ from datetime import timedelta
 from random import Random
 
 from contests.models import options_of
-from tests.support.reading import elements, texts
-from tests.support.writing import Form
+from tests.support.pages.reading import elements, texts
+from tests.support.problems.writing import Form
 from tests.system.jury import dialogs
 from tests.system.jury.dialogs import typed_moment
 from tests.system.jury.outside.school import CLASSES, PUPILS, School

@@ -8,7 +8,7 @@ from random import Random
 
 import pytest
 
-from tests.support.site import files_apart
+from tests.support.pages.site import files_apart
 from tests.system.jury.outside.observing import observe
 from tests.system.jury.outside.school import School
 from tests.system.jury.outside.steps import OF_THE_TEACHER, send_program

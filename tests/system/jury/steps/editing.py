@@ -1,6 +1,6 @@
 """The jury corrects a problem's text or one of its tests in the form for writing problems."""
 
-from tests.support.writing import Form
+from tests.support.problems.writing import Form
 from tests.system.jury.dialogs import Outcome, take_messages
 from tests.system.jury.session import Rule, Session
 

@@ -8,8 +8,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from contests.models import Assignment
 from judging import queue
 from judging.models import Job
-from tests.support.open_forms import values_in
-from tests.support.tasks import run_tasks
+from tests.support.harness.tasks import run_tasks
+from tests.support.pages.open_forms import values_in
 from tests.system.jury.dialogs import Outcome, page, parsed, take_messages, text_of
 from tests.system.jury.model import Judging, Problem, Rejudging, Submission
 from tests.system.jury.packages import edited, zipped

@@ -1,6 +1,6 @@
 """Steps that leave a page open for later, and the small edits that then happen behind its back."""
 
-from tests.support.open_forms import form_with, values_in
+from tests.support.pages.open_forms import form_with, values_in
 from tests.system.jury.dialogs import page
 from tests.system.jury.session import Session, field_in
 from tests.system.jury.tabs import Tab

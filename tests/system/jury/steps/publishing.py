@@ -8,7 +8,7 @@ import sys
 import zipfile
 from pathlib import Path
 
-from tests.support.checker import checked
+from tests.support.scenes.checker import checked
 from tests.system.jury.invariants import expect_board, judgements_have_their_points
 from tests.system.jury.readings import board_in_results
 from tests.system.jury.scores import scoreboard

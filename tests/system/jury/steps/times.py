@@ -4,7 +4,7 @@ from datetime import timedelta
 
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from tests.support.zip_files import zip_file
+from tests.support.problems.zip_files import zip_file
 from tests.system.jury.dialogs import Outcome, typed_moment
 from tests.system.jury.promises import Change
 from tests.system.jury.session import Rule, Session

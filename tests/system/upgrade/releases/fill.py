@@ -29,22 +29,24 @@ from django.urls import reverse
 from config.shared.database import database_now
 from config.shared.limit import Limit
 from contests import publishing
-from contests.access import Window
 from contests.accounts import openid
 from contests.admin.problems.rows import rows_of
-from contests.clarifications.questions import announce
-from contests.colleagues import invitations
-from contests.comments import changes as comments
-from contests.comments.threads import Place
-from contests.contest_api.keys import create_key
-from contests.gradebook.grades import give_grade
+from contests.features.clarifications.questions import announce
+from contests.features.colleagues import invitations
+from contests.features.comments import changes as comments
+from contests.features.comments.threads import Place
+from contests.features.contest_api.keys import create_key
+from contests.features.gradebook.grades import give_grade
+from contests.features.practice import copies
+from contests.features.runs.upkeep import prune_runs
+from contests.features.webhooks.managing import add_webhook
+from contests.features.webhooks.news import note_news
+from contests.features.webhooks.sending import send_due
 from contests.importing import participant_import
 from contests.importing.problems import drop
 from contests.models import Activity, Assignment, ChangedLane, ContestOptions, ContestSubmission, Feedback, Override, Round
 from contests.pools.routing import assign, set_time_factors
-from contests.practice import copies
 from contests.problems.outdated import outdated_among
-from contests.runs.upkeep import prune_runs
 from contests.schedule.kinds import KINDS
 from contests.schedule.part_changes import SavePart
 from contests.schedule.store import change_times, start_window
@@ -53,9 +55,7 @@ from contests.standings.awards import Medals
 from contests.standings.late import LatePenalty
 from contests.submissions import rejudge_outdated, rulings
 from contests.submissions.erase import erase_participant
-from contests.webhooks.managing import add_webhook
-from contests.webhooks.news import note_news
-from contests.webhooks.sending import send_due
+from contests.visibility.access import Window
 from judging import queue, rejudging
 from judging.alerts.receivers import Address, Reached
 from judging.alerts.watch import watch
@@ -71,18 +71,21 @@ from runners.agent.running import OUTPUT_ROLE, RAN
 from runners.models import Loan, Pool, Runner
 from runners.registration import note_pools
 from tests import factories
-from tests.support import contests as people
-from tests.support import dropping, foreign_problems, machines, other_systems, parts, runs, webhooks
-from tests.support import queue as verbs
-from tests.support.contest_api import Tool
-from tests.support.fleets import Fleet
-from tests.support.open_forms import OpenForm
-from tests.support.opinions import OpinionSite
-from tests.support.own_types import GOLF
-from tests.support.rankings import grades_of, ranking_of
-from tests.support.tasks import run_tasks
-from tests.support.tokens import post, program_of, showing
-from tests.support.writing import Form
+from tests.support.apis.contest_api import Tool
+from tests.support.apis.tokens import post, program_of, showing
+from tests.support.harness.tasks import run_tasks
+from tests.support.jobs import machines
+from tests.support.jobs import queue as verbs
+from tests.support.jobs.fleets import Fleet
+from tests.support.jobs.opinions import OpinionSite
+from tests.support.pages.open_forms import OpenForm
+from tests.support.problems import dropping, foreign_problems, other_systems
+from tests.support.problems.own_types import GOLF
+from tests.support.problems.writing import Form
+from tests.support.scenes import contests as people
+from tests.support.scenes import parts, runs
+from tests.support.scenes.rankings import grades_of, ranking_of
+from tests.support.services import webhooks
 
 BY = {"by": "user:1", "reason": "the jury's decision"}
 DECADES = settings.SESSION_COOKIE_AGE = int(settings.LIMITS.token.total_seconds())

@@ -1,8 +1,0 @@
-"""The app of the pages that download and restore a backup."""
-
-from config.shared.apps import OurConfig
-
-
-class BackupConfig(OurConfig):
-    name = "config.backup"
-    is_lazy = True

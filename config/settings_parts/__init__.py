@@ -1,0 +1,1 @@
+"""The longer parts of `config/settings.py`: `.env`, mail and logins, logging, production."""

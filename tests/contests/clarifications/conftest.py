@@ -1,3 +1,0 @@
-from tests.support.operators import client
-
-__all__ = ["client"]

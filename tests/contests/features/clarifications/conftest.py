@@ -1,0 +1,3 @@
+from tests.support.scenes.operators import client
+
+__all__ = ["client"]
