@@ -10,19 +10,19 @@ from config.shared.admin.side_bar import MENU, Group, MenuEntry
 from config.shared.contests import ANSWERS
 from config.shared.registry import COMPANIONS, METRICS, PANELS, SERVICES, WARM_UP, Panel
 from contests.admin.answers import WithContests
-from contests.admin.contest.language_versions import moved_matters
-from contests.admin.overview.secrets import included_file_matters
-from contests.admin.problems.missed import missed_matters
+from contests.admin.contest.language_versions import moved_notices
+from contests.admin.overview.secrets import included_file_notices
+from contests.admin.problems.missed import missed_notices
 from contests.admin.runners.pools import judged_in_pool
-from contests.admin.teams.admitting import waiting_matters
-from contests.admin.teams.computers import refusal_matters
+from contests.admin.teams.computers import refusal_notices
 from contests.models import Activity, Admission, Assignment, Operator, Organization, PersonalTime, UnlistedTeam
 from contests.models.options import is_class
 from contests.models.practice import is_only_practice
-from contests.registry import CONTEST_MENU, MATTERS, PERSONAL, STALE, ContestPage
+from contests.registry import CONTEST_MENU, NOTICES, PERSONAL, STALE, ContestPage
 from contests.scoreboard.warm_up import read_running_contests
 from contests.serving.service import OpenPages
 from contests.site.changed_results import changed_results
+from contests.situations.stopped_teams import waiting_notices
 from contests.tasks import supervisor
 from contests.tasks.metrics import TaskCollector
 from contests.visibility.lookups import JURY
@@ -34,11 +34,11 @@ if not settings.FOR_RUNNERS:
 SERVICES.add(OpenPages)
 WARM_UP.add(read_running_contests)
 METRICS.add(TaskCollector())
-MATTERS.add(included_file_matters)
-MATTERS.add(waiting_matters)
-MATTERS.add(missed_matters)
-MATTERS.add(refusal_matters)
-MATTERS.add(moved_matters)
+NOTICES.add(included_file_notices)
+NOTICES.add(waiting_notices)
+NOTICES.add(missed_notices)
+NOTICES.add(refusal_notices)
+NOTICES.add(moved_notices)
 
 PANELS.add(Panel("operators/pool", "operators/contest/in_pool.html", judged_in_pool))
 

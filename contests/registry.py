@@ -18,8 +18,8 @@ from django.http import HttpRequest
 from config.shared.admin.side_bar import Mark
 from config.shared.hooks import Hook
 from contests.lines import LineNotes
-from contests.matters import Check, Matter
 from contests.models import Activity, ContestSubmission, Participant, Publication
+from contests.notices import Notice
 from judging.models import ProblemVersion
 
 if TYPE_CHECKING:
@@ -48,10 +48,10 @@ class ContestPage:
 
 CONTEST_MENU = Hook[ContestPage]()
 
-MATTERS = Hook[Callable[[Activity, datetime], Iterable[Matter]]]()
-"""What needs a person, for a contest's overview."""
+NOTICES = Hook[Callable[[Activity, datetime], Iterable[Notice]]]()
+"""The facts that need a person, for a contest's overview."""
 
-FINAL_CHECKS: Hook[Callable[[Viewer], Iterable[Check]]] = Hook()
+FINAL_CHECKS: Hook[Callable[[Viewer], Iterable[Notice]]] = Hook()
 """What is left to do after the end."""
 
 BEFORE_PUBLISHING = Hook[Callable[[HttpRequest, Activity], Iterable[str]]]()
@@ -88,7 +88,7 @@ class IncomingProblems(NamedTuple):
     """Problems on their way into a contest. `facts` are variables for the panels that tell of them."""
 
     facts: Mapping[str, Any]
-    checks: Sequence[Check]
+    checks: Sequence[Notice]
     is_busy: bool
 
 

@@ -9,7 +9,7 @@ from contests import audited
 from contests.accounts.login_addresses import delete_old_logins
 from contests.language_versions.changing import ForAlerts
 from contests.language_versions.follow import choose_versions, choose_where_jobs_wait
-from contests.matters import TROUBLES, alerts_of_contests
+from contests.notices import ALERTED, alerts_of_contests
 from contests.pools.awaited import awaited_pools
 from contests.pools.expected import coming_contests, expected_work, patient_lanes
 from contests.pools.forecast import forecasts, needed_workers
@@ -50,8 +50,8 @@ covered.TABLES += audited.TABLES
 ALERTS.add(alerts_of_contests)
 ALERTS.add(alerts_of_tasks)
 TASKS.add(Tasks(waiting_tasks, give_up_tasks))
-TROUBLES.add(hold_alerts.troubles)
-TROUBLES.add(stopped_teams.troubles)
+ALERTED.add(hold_alerts.troubles)
+ALERTED.add(stopped_teams.troubles)
 HOLD_REVIEWS.add(holds.review_hold)
 SETTLED.add(Q(submission__manual_verdict__isnull=False))
 EXPECTED_WORK.add(expected_work)
@@ -77,7 +77,7 @@ def _finish_erasing() -> str:
 
 
 def _restore_pruned() -> str:
-    restored = retention.restore_pruned()
+    restored = retention.detailore_pruned()
     return f"{restored} pruned jobs restored from the audit log" if restored else ""
 
 

@@ -3,8 +3,8 @@
 from collections.abc import Collection
 
 from config.shared.registry import PANELS, Panel
-from contests.importing.admin.conversions import conversion_matters
-from contests.importing.admin.drop_matters import drop_matters, incoming
+from contests.importing.admin.conversions import conversion_notices
+from contests.importing.admin.drop_notices import drop_notices, incoming
 from contests.importing.admin.first_verdict import guide
 from contests.importing.generating.status import generating_of
 from contests.models import DropCandidate, Participant
@@ -12,7 +12,7 @@ from contests.registry import (
     ERASING,
     GENERATING,
     INCOMING,
-    MATTERS,
+    NOTICES,
     Erasing,
 )
 
@@ -36,6 +36,6 @@ PANELS.add(Panel("operators/settings", "importing/copy_contest.html"))
 
 INCOMING.add(incoming)
 GENERATING.add(generating_of)
-MATTERS.add(conversion_matters)
-MATTERS.add(drop_matters)
+NOTICES.add(conversion_notices)
+NOTICES.add(drop_notices)
 ERASING.add(Erasing(with_teams=_forget_effects))

@@ -4,9 +4,9 @@ from config.shared.registry import PERIODIC, Every, Periodic
 from contests.importing.drops.states import forget_old_drops
 from contests.importing.generating.jobs import follow_jobs
 from contests.importing.generating.troubles import troubles
-from contests.matters import TROUBLES
 from contests.models import Assignment, VersionOrigin
 from contests.models.problems import CONVERSION_REVISION
+from contests.notices import ALERTED
 from judging.models.present import present_version_id
 
 # It imports the readers of all package formats, and only an upgrade brings work for it.
@@ -25,4 +25,4 @@ def _examine_conversions() -> None:
 PERIODIC.add(Periodic(Every.SWEEP, follow_jobs, "following the generating of tests"))
 PERIODIC.add(Periodic(Every.MINUTE, _examine_conversions, "examining earlier conversions"))
 PERIODIC.add(Periodic(Every.DAY, forget_old_drops, "forgetting old imports"))
-TROUBLES.add(troubles)
+ALERTED.add(troubles)

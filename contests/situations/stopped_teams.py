@@ -1,7 +1,7 @@
-"""Raise a red alert for what waits for the jury and stops a team: a hidden problem, a hidden statement, or a lack of admission."""
+"""The notices about teams that wait for the jury: for a problem that is hidden, or for admission."""
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from datetime import datetime
 from typing import TYPE_CHECKING
 
@@ -9,24 +9,19 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.urls import reverse_lazy
 
 from config.shared.contests import contests
+from config.shared.limit import Limit, reaches
 from config.shared.prepared import prepared
 from contests.accounts.admission import ADMIT, waiting_in
-from contests.matters import Trouble
 from contests.models import Activity, Admission, Assignment, JoinRequest, Participant, UnlistedTeam
+from contests.notices import WARNING, WRONG, Button, Notice
 from contests.pools.expected import may_count_within
+from contests.problems.hold_alerts import is_soon
 from contests.problems.holds import RED_BEFORE
-from contests.problems.review import has_guessed_statement, without_statement
 from contests.visibility.hidden_twins import ALLOW, SecretTwin, secret_twins, sharing_secrets
-from judging.alerts import FixPage
 from judging.text import listed, many
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
-
-
-def is_soon(stops_from: datetime | None, now: datetime) -> bool:
-    """Return True once something that stops a team from this moment on is a red alert."""
-    return stops_from is not None and stops_from <= now + RED_BEFORE
 
 
 def allowing_address(secret_of: Activity, place: Activity) -> StrOrPromise:
@@ -34,102 +29,89 @@ def allowing_address(secret_of: Activity, place: Activity) -> StrOrPromise:
     return reverse_lazy("admin:contests_activity_allow_twins", args=[secret_of.id], query={"in": str(place.id)})
 
 
-def troubles(contest: Activity | None, now: datetime) -> Iterator[Trouble]:
-    """Yield those of the whole site. A contest's overview has its own lines, which name only what their reader may know."""
+def troubles(contest: Activity | None, now: datetime) -> Iterator[Notice]:
+    """Yield the red ones of the whole site. An overview asks for all of its own, as its reader may see them."""
     if contest is not None:
         return
+    found: list[Notice] = []
     for place in sharing_secrets(now):
-        yield from _twins(place, now)
-    yield from _statements(now)
-    yield from _admissions(now)
+        found += [*hidden_here(place, now, None), *_seen_early(place, now)]
+    for place in _with_applicants():
+        found += waiting_notices(place, now)
+    yield from (notice for notice in found if notice.is_red)
 
 
-def _twins(place: Activity, now: datetime) -> Iterator[Trouble]:
-    hidden, seen_early = defaultdict(list), defaultdict(list)
+def hidden_here(contest: Activity, now: datetime, limit: Limit | None) -> Iterator[Notice]:
+    """Yield a notice for each other contest whose secret hides a problem of this one."""
+    by_keeper = defaultdict(list)
+    for twin in secret_twins(contest, at=now):
+        if twin.is_hidden:
+            by_keeper[twin.secret.round.activity].append(twin)
+    for keeper, hidden in by_keeper.items():
+        button = Button("Open problems", reverse_lazy("jury_problems", args=[contest.slug]))
+        if reaches(limit, keeper):
+            button = Button.dialog("Allow it here", allowing_address(keeper, contest), ALLOW)
+        yield Notice(
+            WRONG if stops_soon(hidden, now) else WARNING,
+            f"{problems_are(twin.problem for twin in hidden)} hidden from {readers_of(hidden, contest)}.",
+            f"It is still a secret in {name_for(limit, keeper)}. An operator of that contest can allow it here.",
+            button,
+            key=f"secret of {keeper.id}",
+            icon="visibility_off",
+            contest=contest,
+        )
+
+
+def _seen_early(place: Activity, now: datetime) -> Iterator[Notice]:
+    by_keeper = defaultdict(list)
     for twin in secret_twins(place, at=now):
-        if is_soon(twin.stops_from(now), now):
-            hidden[twin.secret.round.activity].append(twin)
-        elif twin.is_seen_early(now):
-            seen_early[twin.secret.round.activity].append(twin)
-
-    for keeper, twins in hidden.items():
-        letters = listed(sorted({twin.problem.slug for twin in twins}))
-        yield Trouble(
-            matter=f"secret of {keeper.id}",
-            bold=f"{_teams(twins, place)} cannot work on {letters}, which {keeper.title} keeps secret.",
-            rest="Allow it here, or use another problem in one of the two.",
-            fix_page=FixPage.CONTEST,
-            address=allowing_address(keeper, place),
-            where=place,
-            red=True,
-            button="Allow it here",
-            permission=ALLOW,
-        )
-    for keeper, twins in seen_early.items():
+        if twin.is_seen_early(now) and not stops_soon([twin], now):
+            by_keeper[twin.secret.round.activity].append(twin)
+    for keeper, twins in by_keeper.items():
         letters = listed(sorted({twin.secret.slug for twin in twins}))
-        yield Trouble(
-            matter=f"secrets in {place.id}",
-            bold=f"{_teams(twins, keeper)} can read {letters} in {place.title} before the start here.",
-            rest="They had their places there first, so nothing is hidden from them. Use another problem, remove them, or allow it.",
-            fix_page=FixPage.CONTEST,
-            address=allowing_address(keeper, place),
-            where=keeper,
-            red=True,
-            button="Allow it there",
-            permission=ALLOW,
+        title = f"{readers_of(twins, keeper)} can read {letters} in {place.title} before the start here."
+        detail = "They had their places there first, so nothing is hidden from them. Use another problem, remove them, or allow it."
+        button = Button.dialog("Allow it there", allowing_address(keeper, place), ALLOW)
+        yield Notice(WRONG, title, detail, button, key=f"secrets in {place.id}", contest=keeper)
+
+
+def name_for(limit: Limit | None, other: Activity) -> str:
+    """Return what an operator may call another contest of her organizer."""
+    return other.title if other.public or reaches(limit, other) else "another contest"
+
+
+def stops_soon(twins: Iterable[SecretTwin], now: datetime) -> bool:
+    return any(is_soon(twin.stops_from(now), now) for twin in twins)
+
+
+def problems_are(problems: Iterable[Assignment]) -> str:
+    """Return the beginning of a sentence about these problems, with its verb."""
+    letters = sorted({problem.slug for problem in problems})
+    return f"Problems {', '.join(letters)} are" if len(letters) > 1 else f"Problem {letters[0]} is"
+
+
+def readers_of(twins: Iterable[SecretTwin], contest: Activity) -> str:
+    teams = {twin.team for twin in twins}
+    readers = ["visitors"] if None in teams else []
+    if count := len(teams - {None}):
+        readers.insert(0, many(count, contests().worded("$team", contest)))
+    return " and ".join(readers)
+
+
+def waiting_notices(contest: Activity, now: datetime) -> Iterator[Notice]:
+    """Yield the notice about those who wait to join. It is red from an hour before that stops them."""
+    if waiting := waiting_in(contest, now):
+        address = reverse_lazy("admin:contests_activity_admit", args=[contest.id])
+        yield Notice(
+            WRONG if is_soon(waiting.stops_from, now) else WARNING,
+            f"Waiting to join: {many(waiting.accounts, 'account')}.",
+            "Check that none is somebody's second account.",
+            Button.dialog("Let them in", address, ADMIT),
+            key="joining",
+            icon="how_to_reg",
+            for_setup=True,
+            contest=contest,
         )
-
-
-def _teams(twins: list[SecretTwin], contest: Activity) -> str:
-    return many(len({twin.team for twin in twins}), contests().worded("$team", contest))
-
-
-def _statements(now: datetime) -> Iterator[Trouble]:
-    for problem in without_statement(_guessed()):
-        if is_needed_soon(problem, now):
-            yield Trouble(
-                matter=f"statement {problem.id}",
-                bold=f"The statement of problem {problem.slug} is hidden from {contests().worded('$teams', problem.round.activity)}.",
-                rest="Assize has only guessed which file it is. Correct the problem, or say that it is right.",
-                fix_page=FixPage.CONTEST,
-                address=reverse_lazy("admin:contests_assignment_answer_doubts", args=[problem.id]),
-                where=problem.round.activity,
-                red=True,
-                problem=problem,
-            )
-
-
-def is_needed_soon(problem: Assignment, now: datetime) -> bool:
-    """Return True if any team's work on a problem counts now, or will within the hour."""
-    contest = problem.round.activity
-    times = contest.timetable()
-    part = times.part(problem.round_id)
-    if part.is_cancelled or times.is_over(part, at=now):
-        return False
-    return is_soon(part.period.start or now, now) and contest.participants.exists()
-
-
-@prepared
-def _guessed() -> QuerySet[Assignment]:
-    found = Assignment.objects.filter(has_guessed_statement(), may_count_within(RED_BEFORE))
-    return found.select_related("round__activity__options")
-
-
-def _admissions(now: datetime) -> Iterator[Trouble]:
-    for contest in _with_applicants():
-        waiting = waiting_in(contest, now)
-        if waiting and is_soon(waiting.stops_from, now):
-            yield Trouble(
-                matter="joining",
-                bold=f"Waiting to join: {many(waiting.accounts, 'account')}.",
-                rest="They cannot work until you let them in. Check that none is somebody's second account.",
-                fix_page=FixPage.CONTEST,
-                address=reverse_lazy("admin:contests_activity_admit", args=[contest.id]),
-                where=contest,
-                red=True,
-                button="Let them in",
-                permission=ADMIT,
-            )
 
 
 @prepared

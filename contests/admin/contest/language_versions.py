@@ -15,8 +15,8 @@ from config.shared.signing import actor
 from contests.admin.contest.options import switch
 from contests.admin.submissions.rejudge_dialogs import organization_for
 from contests.language_versions.changing import DIALOG, PERMISSION, Choices, label_of
-from contests.matters import Matter
 from contests.models import Activity, options_of
+from contests.notices import WARNING, Button, Notice
 from judging.text import listed
 from runners.agent.rules.language_table import find_language
 from runners.agent.rules.language_versions import leading_language, version_title
@@ -74,21 +74,18 @@ class VersionsForm(ConfirmWarningsMixin, NoteForm):
         return words
 
 
-def moved_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
+def moved_notices(contest: Activity, now: datetime) -> Iterator[Notice]:
     """Yield a note for each version that the contest has lately left by itself."""
     moved = contest.language_versions.filter(moved_at__gt=now - NOTED_FOR).order_by("language")
     # C and C++ move together.
     notes = {(version_title(row.language, row.moved_from), version_title(row.language, row.version)): row for row in moved}
     for (old, new), row in notes.items():
-        yield Matter(
-            f"moved {row.language} {row.version}",
+        yield Notice(
+            WARNING,
             f"{new} has taken the place of {old}.",
             f"No runner had {old} any more. Earlier verdicts stay.",
-            "Change versions",
-            reverse(DIALOG, args=[contest.id]),
+            Button.dialog("Change versions", reverse(DIALOG, args=[contest.id]), PERMISSION),
             since=row.moved_at,
-            red=False,
             icon="info",
-            permission=PERMISSION,
             for_setup=True,
         )

@@ -11,10 +11,10 @@ from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget
 
 from config.shared.admin.forms import ActionForm
 from config.shared.database import database_now
-from config.shared.limit import Limit, reaches
 from contests.models import Activity, AllowedTwin
 from contests.problems.twins import read_twins
 from contests.situations import missed
+from contests.situations.stopped_teams import name_for
 from contests.visibility.hidden_twins import SecretTwin, secret_twins
 from contests.visibility.lookups import limit_of
 
@@ -28,11 +28,6 @@ def secrets_elsewhere(contest: Activity, now: datetime) -> dict[Activity, list[S
             if twin.secret.round.activity_id == contest.id:
                 found[other].append(twin)
     return dict(found)
-
-
-def name_for(limit: Limit | None, other: Activity) -> str:
-    """Return what an operator may call another contest of her organizer."""
-    return other.title if other.public or reaches(limit, other) else "another contest"
 
 
 class AllowTwinsForm(ActionForm):

@@ -1,4 +1,4 @@
-"""List the matters that need a person: the cause, the effect on a team, and the one button that leads to the cure."""
+"""List the notices that need a person: the cause, the effect on a team, and the button that leads to the remedy."""
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
@@ -6,26 +6,27 @@ from contextlib import suppress
 from datetime import datetime, timedelta
 from uuid import UUID
 
-from django.db.models import Q
+from django.db.models import Exists, OuterRef, Q
 from django.urls import reverse
 
 from contests.admin.overview.doubted_tests import LEAST_PROGRAMS, doubt_about
-from contests.admin.overview.faults import fault_matters
-from contests.admin.overview.timetable import timetable_matters
+from contests.admin.overview.faults import fault_notices
+from contests.admin.overview.timetable import timetable_notices
 from contests.admin.problems.detail_view import failing_tests
-from contests.admin.problems.doubts import doubt_matter
-from contests.admin.problems.fitting import unfitting_matters
-from contests.matters import Matter
+from contests.admin.problems.fitting import unfitting_notices
+from contests.admin.problems.readiness import language_notice, trial_notices
 from contests.models import Activity, Assignment
+from contests.notices import BUSY, TO_DO, WARNING, Button, Notice
 from contests.problems.doubts import reviews_of
 from contests.problems.earlier_code import what_changed
 from contests.problems.failed_tests import ReportedTest, name_tests
+from contests.problems.hold_alerts import doubt_notice
 from contests.problems.limits import limits_of
 from contests.problems.offered import leaves_no_language, offered
 from contests.problems.outdated import awaiting_rejudge
 from contests.problems.own_types import is_own_type
 from contests.problems.statements import statement_of
-from contests.registry import MATTERS
+from contests.registry import NOTICES
 from contests.scoreboard.board import Balloon, Board, assignments_of
 from contests.site.wording import worded
 from contests.submissions.rejudgings import held_rejudgings
@@ -48,28 +49,25 @@ Versions = Mapping[Assignment, ProblemVersion]
 """The version that judges each problem now."""
 
 
-def lines(contest: Activity, board: Board, *, now: datetime, alerts: Sequence[Alert] | None = None) -> list[Matter]:
-    """Return all matters that need a person, the worst first. Pass the `alerts` if they have been read already."""
+def lines(contest: Activity, board: Board, *, now: datetime, alerts: Sequence[Alert] | None = None) -> list[Notice]:
+    """Return all notices that need a person. Pass the `alerts` if they have been read already."""
     tasks = list(assignments_of(contest).select_related("lane", "round__activity"))
     versions = _versions(tasks)
-    found = list(fault_matters(contest, tasks, now, RECENT_ALERTS.get(is_polled=False) if alerts is None else alerts))
-    found += [*_doubted(contest, board, versions), *_reviewed(contest, tasks), *_outdated(contest, versions)]
+    found = list(fault_notices(contest, tasks, now, RECENT_ALERTS.get(is_polled=False) if alerts is None else alerts))
+    found += [*_doubted(contest, board, versions), *_reviewed(tasks), *_outdated(contest, versions)]
     found += _negative_scores(contest, tasks, versions) if board.has_points else ()
-    found += unfitting_matters(contest) if board.lacks_facts else ()
-    found += timetable_matters(contest, now)
+    found += unfitting_notices(contest) if board.lacks_facts else ()
+    found += timetable_notices(contest, now)
     found += of_features(contest, now)
     if not has_ended(contest, at=now):  # after the end, the list of what is left to do names rejudgings
-        found += [*_without_language(contest, versions), *_on_hold(contest)]
-    return sorted(found, key=lambda line: not line.red)
+        found += _without_language(contest, versions)
+        found += (notice for notice in rejudging_notices(contest) if notice.level != BUSY)
+    return found
 
 
-def of_features(contest: Activity, now: datetime) -> list[Matter]:
-    """Return the matters that the features find."""
-    return [matter for find in MATTERS for matter in find(contest, now)]
-
-
-def _jobs(contest: Activity) -> dict[str, object]:
-    return {"lane__assignment__round__activity": contest}
+def of_features(contest: Activity, now: datetime) -> list[Notice]:
+    """Return the notices that the features find."""
+    return [notice for find in NOTICES for notice in find(contest, now)]
 
 
 def serves(contest: Activity) -> Q:
@@ -79,23 +77,21 @@ def serves(contest: Activity) -> Q:
     return Q(tags__overlap=pools) | Q(id__in=held) | (Q(tags=[]) if DEFAULT_POOL in pools else Q())
 
 
-def _without_language(contest: Activity, versions: Versions) -> Iterator[Matter]:
-    """Yield a line about the problems that nobody can solve, because they take none of the offered languages."""
+def _without_language(contest: Activity, versions: Versions) -> Iterator[Notice]:
+    """Yield a notice for each problem that nobody can solve, because it takes none of the offered languages."""
     try:
         with storage():
-            limits = {task.slug: limits_of(version, task.lane.config) for task, version in versions.items()}
+            limits = {task: limits_of(version, task.lane.config) for task, version in versions.items()}
     except StorageUnavailable:
         return
-    restricted = {letter: one for letter, one in limits.items() if one.languages}
+    restricted = {task: one for task, one in limits.items() if one.languages}
     usable = offered(contest) if restricted else []
-    closed = [letter for letter, one in restricted.items() if leaves_no_language(one, usable)]
-    if letters := ", ".join(closed):
-        rest = "Nobody can submit a program until the settings allow one that it takes, and a runner has it."
-        address = reverse("jury_settings", args=[contest.slug])
-        yield Matter("no language", f"No language is left for {letters}.", rest, "Open settings", address)
+    for task, one in restricted.items():
+        if leaves_no_language(one, usable):
+            yield language_notice(task)
 
 
-def _negative_scores(contest: Activity, tasks: list[Assignment], versions: Versions) -> Iterator[Matter]:
+def _negative_scores(contest: Activity, tasks: list[Assignment], versions: Versions) -> Iterator[Notice]:
     """Yield a line about judges that seem to take a lower score for a better one."""
     lanes = [task.lane_id for task in tasks if is_own_type(task.lane.problem_type)]
     with suppress(StorageUnavailable), storage():
@@ -110,10 +106,10 @@ def _negative_scores(contest: Activity, tasks: list[Assignment], versions: Versi
     reported = Result.objects.filter(submission__lane__in=lanes, score__lt=0).values("submission")
     negative = contest.submissions.among(reported).counting().filter(score__lt=0)
     for letter in sorted(set(negative.values_list("assignment__slug", flat=True))):
-        bold = f"The judge of {letter} gives negative scores."
-        rest = "They rank no higher than sending nothing. Give better work more points, and rejudge."
+        title = f"The judge of {letter} gives negative scores."
+        detail = "They rank no higher than sending nothing. Give better work more points, and rejudge."
         address = reverse("jury_submissions", args=[contest.slug], query={"problem": letter})
-        yield Matter(f"negative {letter}", bold, rest, f"Open submissions to {letter}", address, red=False)
+        yield Notice(WARNING, title, detail, Button(f"Open submissions to {letter}", address))
 
 
 def _versions(tasks: list[Assignment]) -> Versions:
@@ -122,7 +118,7 @@ def _versions(tasks: list[Assignment]) -> Versions:
     return {task: present[task.id] for task in tasks if task.id in present}
 
 
-def _reviewed(contest: Activity, tasks: list[Assignment]) -> Iterator[Matter]:
+def _reviewed(tasks: list[Assignment]) -> Iterator[Notice]:
     """Yield the doubtful problems, and those whose jury solutions did not fare as expected."""
     try:
         with storage():
@@ -130,30 +126,26 @@ def _reviewed(contest: Activity, tasks: list[Assignment]) -> Iterator[Matter]:
     except StorageUnavailable:
         return
     for review in reviews:
-        task, trial, tally = review.task, review.trial, review.tally
         if review.open_findings:
-            yield doubt_matter(review)
-        elif trial and tally and (review.surprises or tally.unjudged):
-            what = "got another verdict than expected" if review.surprises else "could not be judged"
-            rest = f"{review.surprises or tally.unjudged} of {tally.total} {what}."
-            address = reverse("admin:judging_verification_change", args=[trial.id])
-            bold = worded("$Jury solutions of {}:", contest).format(task.slug)
-            yield Matter(f"trial {task.id}", bold, rest, "Look at them", address, red=False)
+            yield doubt_notice(review)
+        else:
+            yield from trial_notices(review)
 
 
-def _outdated(contest: Activity, versions: Versions) -> Iterator[Matter]:
+def _outdated(contest: Activity, versions: Versions) -> Iterator[Notice]:
     """Yield the problems with verdicts from earlier tests or limits."""
     lanes = [task.lane_id for task in versions]
     outdated = Counter(sent.lane_id for sent in awaiting_rejudge(lanes))
     for task in versions:
         if count := outdated[task.lane_id]:
-            bold = what_changed(task.slug, versions[task].problem.problem_type)
-            rest = f"Still with an earlier verdict: {many(count, 'submission')}."
+            title = what_changed(task.slug, versions[task].problem.problem_type)
+            detail = f"Still with an earlier verdict: {many(count, 'submission')}."
             address = reverse("jury_submissions", args=[contest.slug], query={"problem": task.slug})
-            yield Matter(f"replaced {task.id}", bold, rest, f"Open submissions to {task.slug}", address, red=False, icon="replay")
+            button = Button(f"Open submissions to {task.slug}", address)
+            yield Notice(WARNING, title, detail, button, icon="replay")
 
 
-def _doubted(contest: Activity, board: Board, versions: Versions) -> Iterator[Matter]:
+def _doubted(contest: Activity, board: Board, versions: Versions) -> Iterator[Notice]:
     """Yield a line for each problem whose tests may be wrong, by what the teams have sent."""
     by_lane = {str(task.lane_id): version for task, version in versions.items()}
     for balloon in board.balloons:
@@ -163,16 +155,7 @@ def _doubted(contest: Activity, board: Board, versions: Versions) -> Iterator[Ma
         if is_hard and version and (same_output := _same_output(contest, balloon, version, tried)):
             yield same_output
         elif tried >= MANY_TEAMS and not solved:
-            words = f"{tries} tries by {tried} teams"
-            yield _suspect(contest, balloon, words) or Matter(
-                f"unsolved {balloon.letter}",
-                f"Nobody has solved {balloon.letter}:",
-                f"{words}. Are the tests right?",
-                f"Look at {balloon.letter}",
-                reverse("jury_submissions", args=[contest.slug]) + f"?problem={balloon.letter}",
-                red=False,
-                icon="lightbulb",
-            )
+            yield _unsolved(contest, balloon, f"{tries} tries by {tried} teams")
 
 
 def _same_output(
@@ -180,7 +163,7 @@ def _same_output(
     balloon: Balloon,
     version: ProblemVersion,
     tried: int,
-) -> Matter | None:
+) -> Notice | None:
     """Return a line about the test that most teams fail with one output."""
     lane = UUID(balloon.id)
     doubt = doubt_about(lane, version, tried=tried)
@@ -190,44 +173,43 @@ def _same_output(
     title = test.with_name(doubt.name)
     teams = worded("$teams", contest)
     page = reverse("jury_submission", args=[contest.slug, doubt.example])
-    return Matter(
-        f"unsolved {balloon.letter}",
+    return Notice(
+        WARNING,
         f"{doubt.teams} of {tried} {teams} fail test {title} of {balloon.letter}",
         "with the same output. Is the test right?",
-        f"Look at test {test}",
-        f"{page}?test={doubt.number}",
-        red=False,
+        Button(f"Look at test {test}", f"{page}?test={doubt.number}"),
+        key=f"unsolved {balloon.letter}",
         icon="lightbulb",
     )
 
 
-def _suspect(contest: Activity, balloon: Balloon, words: str) -> Matter | None:
-    """Return a line about the test on which nearly all tries fail; None when there is no such test."""
+def _unsolved(contest: Activity, balloon: Balloon, words: str) -> Notice:
+    """Return the notice about a problem that nobody has solved. It names a test on which nearly all tries fail."""
+    letter = balloon.letter
+    detail = f"{words}. Are the tests right?"
+    address = reverse("jury_submissions", args=[contest.slug], query={"problem": letter})
+    button = Button(f"Look at {letter}", address)
     tries, failing = failing_tests(UUID(balloon.id))
-    if not failing or failing[0].tries < SUSPECT * tries:
-        return None
-    test, count = failing[0].test, failing[0].tries
-    address = reverse("jury_submission", args=[contest.slug, failing[0].example]) + f"?test={failing[0].no}"
-    rest = f"{words}, {count} of them fail on test {failing[0].title}. Is the test right?"
-    return Matter(
-        f"unsolved {balloon.letter}",
-        f"Nobody has solved {balloon.letter}:",
-        rest,
-        f"Look at test {test}",
-        address,
-        red=False,
-        icon="lightbulb",
-    )
+    if failing and failing[0].tries >= SUSPECT * tries:
+        worst = failing[0]
+        detail = f"{words}, {worst.tries} of them fail on test {worst.title}. Is the test right?"
+        page = reverse("jury_submission", args=[contest.slug, worst.example])
+        button = Button(f"Look at test {worst.test}", f"{page}?test={worst.no}")
+    return Notice(WARNING, f"Nobody has solved {letter}:", detail, button, icon="lightbulb")
 
 
-def _on_hold(contest: Activity) -> Iterator[Matter]:
-    """Rejudgings that are finished and wait for the jury's decision."""
-    open_jobs = Job.objects.filter(state__in=OPEN, **_jobs(contest)).values("id")
-    unfinished = RejudgingItem.objects.filter(job__in=open_jobs).values("rejudging")
-    for one in held_rejudgings(contest).filter(state=RejudgingState.OPEN).exclude(id__in=unfinished):
-        address = reverse("jury_rejudging", args=[contest.slug, one.id])
-        words = f"“{one.reason[:80]}” is on hold. Apply it or discard it."
+def rejudging_notices(contest: Activity) -> Iterator[Notice]:
+    """Yield the rejudgings whose results are on hold. One that is still being judged is BUSY."""
+    open_jobs = Job.objects.filter(state__in=OPEN, lane__assignment__round__activity=contest)
+    unfinished = RejudgingItem.objects.filter(rejudging=OuterRef("id"), job__in=open_jobs.values("id"))
+    for one in held_rejudgings(contest).annotate(is_unfinished=Exists(unfinished)):
+        button = Button("Look at its effect", reverse("jury_rejudging", args=[contest.slug, one.id]))
+        if one.is_unfinished or one.state != RejudgingState.OPEN:
+            yield Notice(BUSY, "A rejudging on hold is still being judged.", button=button, order=20)
+            continue
+        detail = f"“{one.reason[:80]}” is on hold. Apply it or discard it."
         # The reader may be limited to this contest, and the reason can be about another.
         if one.items.exclude(submission__lane__assignment__round__activity=contest).exists():
-            words = "It is on hold, and has other contests too. An operator of all of them can apply or discard it."
-        yield Matter(f"rejudging {one.id}", "A rejudging waits for you:", words, "Look at its effect", address, red=False, icon="replay")
+            detail = "It is on hold, and has other contests too. An operator of all of them can apply or discard it."
+        title = "A rejudging waits for you:"
+        yield Notice(TO_DO, title, detail, button, key=f"rejudging {one.id}", icon="replay", order=20)

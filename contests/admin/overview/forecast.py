@@ -10,8 +10,8 @@ from django.http import HttpRequest
 from django.template.defaultfilters import pluralize
 
 from contests.admin.shared.page import contests_of, limit_in
-from contests.matters import WARNING, Check
 from contests.models.options import ContestKind, kind_of
+from contests.notices import WARNING, Notice
 from contests.pools.expected import CAN_WAIT, work_of
 from contests.pools.forecast import RUSH_SECONDS, Forecast, overlapping
 from judging.admin.fallback_outlook import Outlook, fallback_outlook
@@ -104,13 +104,14 @@ def _outlooks(forecast: Forecast, balances: Balances, rows: list[Pool], *, name:
             yield fallback_outlook(pools, fallbacks, works, balances, name=name)
 
 
-def _checks(request: HttpRequest, forecast: Forecast, balance: Balance, uncounted: list[ExpectedWork]) -> Iterator[Check]:
+def _checks(request: HttpRequest, forecast: Forecast, balance: Balance, uncounted: list[ExpectedWork]) -> Iterator[Notice]:
     if uncounted:
         titles = _titles(request, uncounted)
-        yield Check(WARNING, f"The pool also judges {titles} at that time. That work is not counted.")
+        title = f"The pool also judges {titles} at that time. That work is not counted."
+        yield Notice(WARNING, title)
     is_alone = not balance.fleets and sum(map(len, balance.working)) == 1
     if forecast.teams is not None and is_alone and not forecast.contest.demo and balance.pools.isdisjoint(forecast.survey.fallbacks):
-        yield Check(WARNING, "If the only runner fails, judging stops. Add a spare one.")
+        yield Notice(WARNING, "If the only runner fails, judging stops. Add a spare one.")
 
 
 def _titles(request: HttpRequest, works: list[ExpectedWork]) -> str:

@@ -12,10 +12,10 @@ from django.http import HttpRequest, HttpResponse
 from config.shared.admin import html
 from contests.admin.overview.account import account_panel
 from contests.admin.overview.attention import LATELY, lines, of_features, serves
-from contests.admin.overview.checklist import after_end, allowed, before_start
-from contests.admin.overview.faults import OF_THE_SITE
+from contests.admin.overview.checklist import after_end, before_start
+from contests.admin.overview.faults import NAMELESS, OF_THE_SITE
 from contests.admin.overview.forecast import forecast_panel
-from contests.admin.overview.secrets import leak_matters
+from contests.admin.overview.secrets import leak_notices
 from contests.admin.problems import list_view as problems
 from contests.admin.results.scoreboard import board_for, is_public
 from contests.admin.shared.page import contest_page, may_open, shown, sight_of
@@ -24,9 +24,9 @@ from contests.admin.submissions.rows import contest_time, rows_of, with_test_nam
 from contests.admin.submissions.verdicts import length
 from contests.admin.teams import list_view as teams
 from contests.admin.teams import progress
-from contests.matters import DONE, WARNING, Matter
 from contests.models import Activity, ContestSubmission, options_of
 from contests.models.options import is_class
+from contests.notices import DONE, WARNING, WRONG, Button, Notice
 from contests.pools.forecast import Forecast
 from contests.scoreboard.board import assignments_of, board_of
 from contests.site.cells import jury_rows
@@ -55,13 +55,16 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     if viewer.phase == "before" or not _is_set_up(viewer.contest):
         return shown(request, "operators/overview/setup.html", viewer, viewer.contest.title, **_steps(request, viewer))
     is_to_finish = viewer.phase == "ended" and not viewer.is_only_practice
-    checks = allowed(after_end(viewer), request.user) if is_to_finish else []
+    checks = after_end(viewer) if is_to_finish else []
     alerts = RECENT_ALERTS.get(is_polled="HX-Request" in request.headers)
     context = facts(viewer, public=is_public(request), alerts=alerts)
+    attention = context["attention"]
     if viewer.phase == "running" and sight_of(request).sees_the_site:
         panel = context["forecast"] = forecast_panel(request, Forecast(viewer.contest, Survey(viewer.now)), alerts)
-        context["attention"] = _with_the_pools_state(context["attention"], panel)
-    context["attention"] = _for_reader(request, viewer, context["attention"])
+        attention = _with_the_pools_state(attention, panel)
+    in_checklist = {check.matter for check in checks}
+    attention = [notice for notice in attention if notice.matter not in in_checklist]
+    context["attention"] = _for_reader(request, viewer, attention)
     context["machines"] = sight_of(request).of_the_site(context["machines"])
     if is_to_finish and sight_of(request).sees_the_site:
         context["account"] = account_panel(request, viewer.contest, viewer.now)
@@ -70,48 +73,48 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     return shown(request, "operators/overview/overview.html", viewer, viewer.contest.title, checks=checks, **context)
 
 
-def _with_the_pools_state(attention: list[tuple[Matter, Any]], panel: dict[str, Any]) -> list[tuple[Matter, Any]]:
+def _with_the_pools_state(notices: list[Notice], panel: dict[str, Any]) -> list[Notice]:
     """Let an outage be one entry, which the panel does not repeat. Without an alert, it replaces the notes about silent runners."""
     if not panel:
-        return attention
+        return notices
     status, offer = panel["status"], panel["offer"]
-    silent = [line for line in attention if line[0].kind is Kinds.SILENT and not line[0].red]
+    silent = [one for one in notices if one.alert_kind is Kinds.SILENT and not one.is_red]
     panel["is_told"] = bool(status.alert or (status.level and silent))
-    if offer and any(matter.address == str(offer.dialog) for matter, _ in attention):
+    if offer and any(one.button and one.button.address == offer.dialog for one in notices):
         panel["offer"] = panel["must_add"] = None
     if status.alert or not panel["is_told"]:
-        return attention
-    matter = replace(silent[0][0], bold=status.headline, rest="", detail=status.detail, red=status.tone == "bad")
+        return notices
+    level = WRONG if status.tone == "bad" else WARNING
+    outage = replace(silent[0], level=level, title=status.headline, detail="", site_detail=status.detail)
     if offer:
-        matter = replace(matter, button=offer.button, address=str(offer.dialog), permission=offer.permission)
-    lines = [(matter, silent[0][1]), *(line for line in attention if line not in silent)]
-    return sorted(lines, key=lambda line: not line[0].red)
+        outage = replace(outage, button=Button.dialog(offer.button, offer.dialog, offer.permission))
+    return [outage, *(one for one in notices if one not in silent)]
 
 
-def _for_reader(request: HttpRequest, viewer: Viewer, attention: list[tuple[Matter, Any]]) -> list[tuple[Matter, Any]]:
-    """Add the matters that can name other contests.
-
-    Tell a colleague that submissions wait, but nothing about single runners, and lead her to no page that is closed.
-    """
+def _for_reader(request: HttpRequest, viewer: Viewer, notices: list[Notice]) -> list[tuple[Notice, str | None]]:
+    """Return the notices as this reader may see them, the red ones first, each with its taker."""
     sight = sight_of(request)
-    if leaks := list(leak_matters(viewer.contest, viewer.now, sight.limit)):
-        taken = takers(viewer.contest, now=viewer.now)
-        attention = [*attention, *((matter, taken.get(matter.matter)) for matter in leaks)]
-        attention.sort(key=lambda line: not line[0].red)
-    if sight.limit:
-        attention = [(replace(matter, button="") if matter.permission in OF_THE_SITE else matter, taker) for matter, taker in attention]
-    if sight.sees_the_site:
-        return attention
-    told = []
-    for named, taker in attention:
-        if named.names_runners:
-            continue
-        matter = replace(named, bold=named.nameless or named.bold)
-        if matter.permission not in OF_THE_SITE and may_open(request, matter.address):
-            told.append((replace(matter, detail=""), taker))
-        else:
-            told.append((replace(matter, detail="Tell the administrator.", button=""), taker))
-    return told
+    notices = [*notices, *leak_notices(viewer.contest, viewer.now, sight.limit)]
+    if not sight.sees_the_site:
+        notices = [_for_colleague(request, one) for one in notices if not one.names_runners]
+    elif sight.limit:
+        notices = [replace(one, button=None) if _changes_site(one) else one for one in notices]
+    notices.sort(key=lambda one: not one.is_red)
+    taken = takers(viewer.contest, now=viewer.now) if notices else {}
+    return [(one, taken.get(one.matter)) for one in notices]
+
+
+def _changes_site(notice: Notice) -> bool:
+    return notice.button is not None and notice.button.permission in OF_THE_SITE
+
+
+def _for_colleague(request: HttpRequest, notice: Notice) -> Notice:
+    """Tell a colleague nothing about runners and pools, and lead her to no page that is closed."""
+    notice = replace(notice, title=NAMELESS.get(notice.alert_kind, notice.title), site_detail="")
+    is_closed = notice.button is not None and not may_open(request, str(notice.button.address))
+    if is_closed or _changes_site(notice):
+        return replace(notice, site_detail="Tell the administrator.", button=None)
+    return notice
 
 
 def _is_set_up(contest: Activity) -> bool:
@@ -134,16 +137,14 @@ def _steps(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
     forecast = forecast_panel(request, Forecast(viewer.contest), alerts) if sight_of(request).sees_the_site else {}
     found["forecast"] = forecast
     of_contest = before_start(viewer, found["problems"], doubt=forecast.get("doubt", ""))
-    checks = allowed([*found["incoming"], *of_contest], request.user)
-    left = sum(check.state not in {DONE, WARNING} for check in checks)
+    checks = [*found["incoming"], *of_contest]
+    left = sum(check.level not in {DONE, WARNING} for check in checks)
     if viewer.phase == "before":
         # The checks say the rest.
-        matters = [matter for matter in of_features(viewer.contest, viewer.now) if matter.for_setup]
+        attention = [one for one in of_features(viewer.contest, viewer.now) if one.for_setup]
     else:
-        matters = lines(viewer.contest, board_of(viewer.contest, EVERYTHING, now=viewer.now), now=viewer.now, alerts=alerts)
-    taken = takers(viewer.contest, now=viewer.now) if matters else {}
-    attention = [(line, taken.get(line.matter)) for line in matters]
-    if viewer.phase != "before":
+        board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
+        attention = lines(viewer.contest, board, now=viewer.now, alerts=alerts)
         attention = _with_the_pools_state(attention, forecast)
     found["attention"] = _for_reader(request, viewer, attention)
     return {**found, "step": request.GET.get("step", todo), "checks": checks, "left": left, "zone": html.zone_name()}
@@ -162,7 +163,7 @@ def facts(viewer: Viewer, *, public: bool, alerts: Sequence[Alert] | None = None
     board = board_of(contest, EVERYTHING, now=now)
     seen = board_for(viewer, public=True) if public else board
     sent = submissions_in(contest)
-    taken, times = takers(contest, now=now), contest.timetable()
+    times = contest.timetable()
     tried = {balloon.id: board.rows.totals["tried", balloon.id] for balloon in board.balloons}
     return {
         "timeline": timeline_of(viewer),
@@ -172,7 +173,7 @@ def facts(viewer: Viewer, *, public: bool, alerts: Sequence[Alert] | None = None
         "played": contest_time(board.played(now)),
         "lost": _lost(viewer),
         "frozen": is_frozen(contest, at=now),
-        "attention": [(line, taken.get(line.matter)) for line in lines(contest, board, now=now, alerts=alerts)],
+        "attention": lines(contest, board, now=now, alerts=alerts),
         "problems": [(balloon, board.rows.totals["solved", balloon.id], tried[balloon.id]) for balloon in board.balloons],
         "ranked": board.teams,
         "board": seen,

@@ -1,4 +1,4 @@
-"""The dialogs in which the jury answers a problem's warnings or does without its trial, and the lines that lead to them."""
+"""The dialogs in which the jury answers a problem's warnings or does without its trial."""
 
 from collections.abc import Iterable, Iterator
 from typing import Any
@@ -9,52 +9,16 @@ from django.utils.html import format_html, format_html_join
 from config.shared.admin.confirmation import ConfirmSummaryMixin
 from config.shared.admin.forms import NoteForm
 from config.shared.confirmation import digest_of
-from config.shared.database import database_now
-from contests.matters import WARNING, WRONG, Check, Matter
 from contests.models import Assignment
-from contests.problems.doubts import ProblemState, Review, review_of
-from contests.problems.hold_alerts import PERMISSION, in_brief, why_untried
+from contests.problems.doubts import ProblemState, review_of
+from contests.problems.hold_alerts import why_untried
 from contests.problems.holds import teams_jobs
-from contests.problems.review import without_statement
 from contests.site.wording import worded
-from contests.situations.stopped_teams import is_needed_soon
 from judging.capacity import obstacles_of
-from judging.models import Hold
 from runners.agent.rules.finding_kinds import Effect
 
 MOST_ASKED = 20
 LINK = '<a class="az-link" href="{}">{}</a>'
-
-
-def _address(review: Review) -> str:
-    return reverse("admin:contests_assignment_answer_doubts", args=[review.task.id])
-
-
-def doubt_matter(review: Review) -> Matter:
-    """Return the overview's line. It is red once a team waits, or soon will."""
-    is_held = review.is_held and review.task.lane.hold == Hold.DOUBT
-    return Matter(
-        matter=f"doubt {review.task.id}",
-        bold=f"Problem {review.task.slug} is doubtful.",
-        rest=f"{in_brief(review)} {review.consequence}".strip(),
-        button=f"Answer for {review.task.slug}",
-        address=_address(review),
-        red=is_held or _lacks_statement(review),
-        icon="help",
-        permission=PERMISSION,
-    )
-
-
-def _lacks_statement(review: Review) -> bool:
-    is_guessed = any(one.effect is Effect.HIDES_STATEMENT for one in review.open_findings)
-    return is_guessed and is_needed_soon(review.task, database_now()) and bool(without_statement([review.task]))
-
-
-def doubt_check(review: Review) -> Check:
-    """Return the line for the list before the start."""
-    state = WRONG if review.is_held or _lacks_statement(review) else WARNING
-    words = f"Problem {review.task.slug} is doubtful. {in_brief(review)} {review.consequence}"
-    return Check(state, words.strip(), "Answer", _address(review), "dialog", PERMISSION)
 
 
 class DoubtsForm(ConfirmSummaryMixin, NoteForm):

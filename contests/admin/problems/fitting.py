@@ -10,9 +10,9 @@ from unfold.widgets import UnfoldAdminDecimalFieldWidget, UnfoldAdminRadioSelect
 from config.shared.admin.confirmation import ConfirmSummaryMixin
 from config.shared.admin.forms import ReasonForm
 from config.shared.confirmation import digest_of
-from contests.matters import Matter
 from contests.models import Activity, Assignment
 from contests.models.problems import EarlierWorth
+from contests.notices import WARNING, Button, Notice
 from contests.problems.packages import set_scaling
 from contests.scoreboard.unfitting import leave_alone, unfitting_in
 from contests.standings.points import format_points
@@ -20,19 +20,15 @@ from contests.standings.points import format_points
 SET, SCALE, LEAVE = "set", "scale", "leave"
 
 
-def unfitting_matters(contest: Activity) -> Iterator[Matter]:
+def unfitting_notices(contest: Activity) -> Iterator[Notice]:
     """Yield the questions, each with the button that answers it."""
     for one in unfitting_in(contest):
-        yield Matter(
-            matter=f"unfitting {one.assignment.id}",
-            bold=one.heading,
-            rest=one.sentence,
-            button=f"Decide how {one.assignment.slug} counts",
-            address=reverse("admin:contests_assignment_fit_points", args=[one.assignment.id]),
-            red=False,
-            icon="balance",
-            permission="contests.change_assignment",
+        button = Button.dialog(
+            f"Decide how {one.assignment.slug} counts",
+            reverse("admin:contests_assignment_fit_points", args=[one.assignment.id]),
+            "contests.change_assignment",
         )
+        yield Notice(WARNING, one.heading, one.sentence, button, icon="balance")
 
 
 class FitPointsForm(ConfirmSummaryMixin, ReasonForm):

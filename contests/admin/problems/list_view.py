@@ -69,8 +69,8 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
         "sections": _by_week(rows, parts) if has_weeks else [(None, rows)],
         "unused_points": unused_points(viewer.contest, rows),
         "without_limit": without_limit,
-        "proposals": sum(bool(row.proposal.seconds) for row in without_limit),
-        "can_measure": any(row.can_measure for row in without_limit),
+        "proposals": sum(bool(row.chart.proposal.seconds) for row in without_limit),
+        "can_measure": any(row.chart.can_measure for row in without_limit),
         "can_try": request.user.has_perm(TRY) and any(not _is_tried(row) for row in rows),
         "may_add": request.user.has_perm(ADD),
         "may_order": request.user.has_perm(ORDER) and viewer.phase == "before" and len(parts) < 2,
@@ -129,7 +129,7 @@ def measure(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Have the jury's solutions timed for all problems without a time limit."""
     require(request, TRY)
     complaints: list[str] = []
-    begun = [row for row in rows_of(viewer.contest) if row.can_measure and _begin(request, row, trials.measure, complaints)]
+    begun = [row for row in rows_of(viewer.contest) if row.chart.can_measure and _begin(request, row, trials.measure, complaints)]
     note(request, viewer.contest, f"Jury solutions of {many(len(begun), 'problem')} are timed")
     return complain(request, complaints, then=back_to_list(request, viewer))
 
@@ -142,9 +142,9 @@ def accept_limits(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     complaints: list[str] = []
     for row in rows_of(viewer.contest):
         seen = request.POST.get(str(row.task.id))
-        if seen and row.needs_limit and row.proposal.seconds and seen == f"{row.proposal.seconds:g}":
+        if seen and row.needs_limit and row.chart.proposal.seconds and seen == f"{row.chart.proposal.seconds:g}":
             with one_transaction():
-                problem_packages.set_time_limit(row.task, row.proposal.seconds)
+                problem_packages.set_time_limit(row.task, row.chart.proposal.seconds)
             note(request, viewer.contest, f"Time limit of problem {row.task.slug}: {seen} s, as proposed")
             if can_be_tried(row.statement) and request.user.has_perm(TRY):
                 _begin(request, row, trials.begin, complaints)
@@ -175,7 +175,7 @@ def _is_tried(row: Row) -> bool:
         has_result = any(item.state not in (PromiseState.SKIPPED, PromiseState.ENDED) for item in row.items)
         return has_result or bool(row.fault) or not can_be_tried(row.statement)
     if row.needs_limit:
-        return not row.can_measure or bool(row.proposal.seconds)
+        return not row.chart.can_measure or bool(row.chart.proposal.seconds)
     return row.tally is not None and (row.tally.open > 0 or row.tally.kept == row.tally.total)
 
 

@@ -13,8 +13,8 @@ from config.shared.admin.forms import NoteForm
 from config.shared.confirmation import digest_of
 from config.shared.database import database_now
 from contests.changes.sentences import names_of
-from contests.matters import Matter
 from contests.models import Activity, Assignment
+from contests.notices import WARNING, Button, Notice
 from contests.problems.hold_alerts import PERMISSION
 from contests.site.wording import worded
 from contests.situations.missed import let_points_stand, missed_cells
@@ -24,7 +24,7 @@ from judging.text import listed, many
 LET_STAND = "Let the points stand"
 
 
-def missed_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
+def missed_notices(contest: Activity, now: datetime) -> Iterator[Notice]:
     """Yield a line for each such problem. While a team that is working still lacks it, the jury must first see to that."""
     counts = Counter(UUID(lane) for _, lane in missed_cells(contest, now=now))
     if not counts:
@@ -32,15 +32,14 @@ def missed_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
     still_hidden = {twin.problem.lane_id for twin in secret_twins(contest, at=now) if twin.stops_at(now)}
     for problem in Assignment.objects.filter(lane__in=counts.keys() - still_hidden).order_by("slug"):
         teams = many(counts[problem.lane_id], worded("$team", contest))
-        yield Matter(
-            matter=f"missed {problem.id}",
-            bold=f"Problem {problem.slug} was hidden from {teams} while their work counted.",
-            rest="Their results are not settled. Give them more time, excuse them, or let the points stand.",
-            button=LET_STAND,
-            address=reverse("admin:contests_assignment_let_points_stand", args=[problem.id]),
-            red=False,
+        address = reverse("admin:contests_assignment_let_points_stand", args=[problem.id])
+        yield Notice(
+            WARNING,
+            f"Problem {problem.slug} was hidden from {teams} while their work counted.",
+            "Their results are not settled. Give them more time, excuse them, or let the points stand.",
+            Button.dialog(LET_STAND, address, PERMISSION),
+            key=f"missed {problem.id}",
             icon="visibility_off",
-            permission=PERMISSION,
         )
 
 

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 
 from django.http import HttpRequest, HttpResponse
 
-from contests.admin.problems.fitting import unfitting_matters
+from contests.admin.problems.fitting import unfitting_notices
 from contests.admin.shared.export_notes import unsettled_notes
 from contests.admin.shared.page import contest_page, shown
 from contests.problems.outdated import outdated_of
@@ -33,7 +33,7 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     facts["is_provisional"] = is_provisional(viewer, final)
     facts["outdated"] = _outdated(viewer, board, paging.positions)
     facts["unsettled"] = unsettled_notes(settlement_of(viewer.contest, now=viewer.now), board.balloons)
-    facts["unfitting"] = list(unfitting_matters(viewer.contest)) if board.lacks_facts else []
+    facts["unfitting"] = list(unfitting_notices(viewer.contest)) if board.lacks_facts else []
     return shown(request, "operators/results/scoreboard.html", viewer, "Scoreboard", **facts)
 
 

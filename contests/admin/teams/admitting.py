@@ -1,22 +1,15 @@
 """Let in the accounts that wait for admission, or turn them away."""
 
-from collections.abc import Iterator
-from datetime import datetime
 from functools import cached_property
 from typing import Any
 
 from django import forms
-from django.urls import reverse
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget
 
 from config.shared.admin.confirmation import ConfirmSummaryMixin
 from config.shared.confirmation import digest_of
 from contests.accounts import admission
-from contests.accounts.admission import ADMIT, Applicant
-from contests.matters import Matter
-from contests.models import Activity
-from contests.situations.stopped_teams import is_soon
-from judging.text import many
+from contests.accounts.admission import Applicant
 
 
 class AdmitForm(ConfirmSummaryMixin):
@@ -52,19 +45,3 @@ class AdmitForm(ConfirmSummaryMixin):
 def _label(applicant: Applicant) -> str:
     mark = " (turned away)" if applicant.is_turned_away else ""
     return f"{applicant.name}, login {applicant.account.username}{mark}"
-
-
-def waiting_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
-    """Yield the line about those who wait. It is red from an hour before that stops them."""
-    if waiting := admission.waiting_in(contest, now):
-        yield Matter(
-            matter="joining",
-            bold=f"Waiting to join: {many(waiting.accounts, 'account')}.",
-            rest="Check that none is somebody's second account.",
-            button="Let them in",
-            address=reverse("admin:contests_activity_admit", args=[contest.id]),
-            red=is_soon(waiting.stops_from, now),
-            icon="how_to_reg",
-            permission=ADMIT,
-            for_setup=True,
-        )

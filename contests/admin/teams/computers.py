@@ -13,9 +13,9 @@ from unfold.widgets import UnfoldAdminRadioSelectWidget
 
 from config.shared.admin import html
 from config.shared.admin.forms import ActionForm
-from contests.matters import Matter
 from contests.models import Activity, Computer, Participant, options_of
 from contests.models.options import is_in_networks
+from contests.notices import WARNING, WRONG, Button, Notice
 from contests.site.confinement import allow_computer
 
 MOVE = "contests.change_participant"
@@ -67,7 +67,7 @@ class AllowComputerForm(ActionForm):
         return f"{self.obj.called} now works at {computer}."
 
 
-def refusal_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
+def refusal_notices(contest: Activity, now: datetime) -> Iterator[Notice]:
     """Yield a line for each team that was refused lately, and would be again."""
     if not contest.is_confined:
         return
@@ -86,32 +86,16 @@ def refusal_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
 
     # By name, because each further refusal would move a line under the operator's pointer.
     for team in sorted(inside, key=str)[:MOST_SHOWN]:
-        yield Matter(
-            matter=f"computer {team.id}",
-            bold=f"{team.called} was refused at a second computer:",
-            rest=f"{_label(inside[team])}.",
-            button="Allow this computer",
-            address=reverse("admin:contests_participant_allow_computer", args=[team.id]),
-            icon="computer",
-            permission=MOVE,
-        )
+        title = f"{team.called} was refused at a second computer:"
+        address = reverse("admin:contests_participant_allow_computer", args=[team.id])
+        button = Button.dialog("Allow this computer", address, MOVE)
+        yield Notice(WRONG, title, f"{_label(inside[team])}.", button, icon="computer")
     for team in sorted(programs, key=str)[:MOST_SHOWN]:
-        yield Matter(
-            matter=f"program {team.id}",
-            bold=f"A program of {team.called} was refused at {programs[team].address}.",
-            rest="It passes only from the address of the confirmed browser, and only if nobody else works there.",
-            button="Open settings",
-            address=reverse("jury_settings", args=[contest.slug]),
-            red=False,
-            icon="computer",
-        )
+        title = f"A program of {team.called} was refused at {programs[team].address}."
+        detail = "It passes only from the address of the confirmed browser, and only if nobody else works there."
+        button = Button("Open settings", reverse("jury_settings", args=[contest.slug]))
+        yield Notice(WARNING, title, detail, button, icon="computer")
     for team in sorted(outside, key=str)[:MOST_SHOWN]:
-        yield Matter(
-            matter=f"network {team.id}",
-            bold=f"{team.called} was refused outside the networks:",
-            rest=f"{outside[team].address}.",
-            button="Open settings",
-            address=reverse("jury_settings", args=[contest.slug]),
-            red=False,
-            icon="computer",
-        )
+        title = f"{team.called} was refused outside the networks:"
+        button = Button("Open settings", reverse("jury_settings", args=[contest.slug]))
+        yield Notice(WARNING, title, f"{outside[team].address}.", button, icon="computer")

@@ -13,7 +13,7 @@ from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 
 from config.shared.database import database_now
-from contests.admin.problems.fitting import unfitting_matters
+from contests.admin.problems.fitting import unfitting_notices
 from contests.admin.shared.export_notes import limited_cells, unsettled_notes
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.manual_verdict import PARTIAL
@@ -195,7 +195,7 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
         "obstacles": obstacles_of(rows),
         "unsettled": unsettled_notes(settlement, balloons, ids),
         "limited": limited_cells(settlement, balloons, ids),
-        "unfitting": list(unfitting_matters(contest)) if board.lacks_facts else [],
+        "unfitting": list(unfitting_notices(contest)) if board.lacks_facts else [],
         "pupils": pupils,
         "parts": parts,
         "part": part,

@@ -10,8 +10,8 @@ from contests.registry import (
     ERASING,
     EXPORTED,
     FINAL_CHECKS,
-    MATTERS,
     NEWS,
+    NOTICES,
     PERSONAL,
     ContestPage,
     Erasing,
@@ -23,7 +23,7 @@ CONTEST_MENU.add(ContestPage(40, "$Clarifications", "forum", "jury_clarification
 PANELS.add(Panel("operators/overview buttons", "clarifications/operators/announce.html"))
 PANELS.add(Panel("operators/rejudging that counts", "clarifications/operators/announce.html"))
 PANELS.add(Panel("operators/overview", "clarifications/operators/on_overview.html", overview.panel_facts))
-MATTERS.add(overview.matters)
+NOTICES.add(overview.notices)
 FINAL_CHECKS.add(overview.final_checks)
 
 PANELS.add(Panel("site/tabs", "clarifications/site/tab.html", site.unread_facts))

@@ -8,7 +8,7 @@ from django.template import Context
 from config.shared.registry import PANELS, Panel
 from contests.features.comments import changes
 from contests.features.comments.admin import views as jury
-from contests.features.comments.admin.unread import answer_matters, with_unread_answers
+from contests.features.comments.admin.unread import answer_notices, with_unread_answers
 from contests.features.comments.site.notices import comment_notices
 from contests.features.comments.threads import discussion_of
 from contests.lines import LineNotes
@@ -17,7 +17,7 @@ from contests.models.comments import LineComment
 from contests.registry import (
     ERASING,
     JURY_LINE_NOTES,
-    MATTERS,
+    NOTICES,
     STALE,
     TEAM_LINE_NOTES,
     Erasing,
@@ -41,7 +41,7 @@ PANELS.add(Panel("site/above programs", "comments/site/unread.html"))
 PANELS.add(Panel("site/below line", "comments/site/thread.html", _thread))
 
 JURY_LINE_NOTES.add(jury.line_notes)
-MATTERS.add(answer_matters)
+NOTICES.add(answer_notices)
 PANELS.add(Panel("operators/submission head", "comments/operators/assets.html"))
 PANELS.add(Panel("operators/submission", "comments/operators/answered.html"))
 PANELS.add(Panel("operators/below line", "comments/operators/thread.html", _thread))

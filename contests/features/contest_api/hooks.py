@@ -11,8 +11,8 @@ from contests.admin.problems.detail_view import CHANGE_PACKAGES
 from contests.features.contest_api.authentication import login_of
 from contests.features.contest_api.base import MAX_BODY_BYTES, PREFIXES
 from contests.features.contest_api.writing.submissions import max_body_bytes
-from contests.matters import DONE, Check
 from contests.models import EventFeed, FeedObject, Participant, Shadow
+from contests.notices import DONE, Button, Notice
 from contests.registry import (
     ERASING,
     FINAL_CHECKS,
@@ -35,10 +35,11 @@ def _sender(request: HttpRequest) -> tuple[str, int] | None:
 
 
 @FINAL_CHECKS.add
-def _export(viewer: Viewer) -> Iterator[Check]:
+def _export(viewer: Viewer) -> Iterator[Notice]:
     address = reverse("jury_export", args=[viewer.contest.slug], query={"background": "start"})
     words = worded("The $contest for the ICPC tools or another system", viewer.contest)
-    yield Check(DONE, words, "Export contest package", address, permission=CHANGE_PACKAGES, order=80)
+    button = Button("Export contest package", address, CHANGE_PACKAGES)
+    yield Notice(DONE, words, button=button, order=80)
 
 
 def _empty_feeds(teams: Collection[Participant]) -> None:

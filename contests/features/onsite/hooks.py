@@ -9,7 +9,7 @@ from contests.models.practice import is_only_practice
 from contests.registry import (
     CONTEST_MENU,
     ERASING,
-    MATTERS,
+    NOTICES,
     SETTINGS,
     ContestPage,
     Erasing,
@@ -31,6 +31,6 @@ CONTEST_MENU.add(
 )
 CONTEST_MENU.add(ContestPage(60, "Printing", "print", "jury_balloons", DELIVER, _only_prints, waiting.mark, needs_teams=True))
 PANELS.add(Panel("site/tabs", "onsite/tab.html"))
-MATTERS.add(waiting.matters)
+NOTICES.add(waiting.notices)
 SETTINGS.add(OnsiteOptions)
 ERASING.add(Erasing("printouts"))

@@ -9,8 +9,8 @@ from django.urls import reverse
 from config.shared.admin.side_bar import Mark
 from contests.admin.submissions.verdicts import length
 from contests.features.onsite import balloons, printing
-from contests.matters import Matter
 from contests.models import Activity, Participant
+from contests.notices import WARNING, Button, Notice
 from contests.scoreboard.board import board_of
 from contests.visibility.access import EVERYTHING, has_ended
 from judging.text import many
@@ -19,7 +19,7 @@ LONG = timedelta(minutes=10)
 """A balloon or a printout that waits for so long was forgotten."""
 
 
-def matters(contest: Activity, now: datetime) -> Iterator[Matter]:
+def notices(contest: Activity, now: datetime) -> Iterator[Notice]:
     """Yield the balloons and printouts that teams wait for. In a contest without seats there are no balloons."""
     if has_ended(contest, at=now):
         return
@@ -28,12 +28,21 @@ def matters(contest: Activity, now: datetime) -> Iterator[Matter]:
     won = balloons.waiting(contest, now=now) if has_seats else []
     waits = board_of(contest, EVERYTHING, now=now).played(now) - min(won) if won else timedelta()
     if waits >= LONG:
-        bold, rest = _oldest(len(won), "balloon", waits)
-        yield Matter("balloons", bold, rest, "Open balloons", address, red=False, icon="celebration")
+        title, detail = _oldest(len(won), "balloon", waits)
+        button = Button("Open balloons", address)
+        yield Notice(WARNING, title, detail, button, key="balloons", icon="celebration")
     paper = printing.printouts_of(contest).filter(delivered_at=None)
     if (first := paper.first()) and now - first.sent_at >= LONG:
-        bold, rest = _oldest(paper.count(), "printout", now - first.sent_at)
-        yield Matter("printouts", bold, rest, "Open printing", address, first.sent_at, red=False, icon="print")
+        title, detail = _oldest(paper.count(), "printout", now - first.sent_at)
+        yield Notice(
+            WARNING,
+            title,
+            detail,
+            Button("Open printing", address),
+            key="printouts",
+            since=first.sent_at,
+            icon="print",
+        )
 
 
 def _oldest(count: int, what: str, waits: timedelta) -> tuple[str, str]:

@@ -8,19 +8,20 @@ from django.urls import reverse
 from config.shared.admin.decorators import dialog_action
 from config.shared.admin.extensions import AdminExtension, register_extension
 from config.shared.admin.forms import NoteForm
-from contests.matters import DONE, Check
 from contests.models import Activity, ContestOptions, options_of
+from contests.notices import DONE, Button, Notice
 from contests.site.viewer import Viewer
 
 CHANGE = "contests.change_activity"
 
 
-def final_checks(viewer: Viewer) -> Iterator[Check]:
+def final_checks(viewer: Viewer) -> Iterator[Notice]:
     contest = viewer.contest
     if contest.public and not options_of(contest).practice_for_all:
         address = reverse("admin:contests_activity_open_practice", args=[contest.id])
         words = "Optional: let any account practise on the problems"
-        yield Check(DONE, words, "Open for practice", address, "dialog", CHANGE, order=65)
+        button = Button.dialog("Open for practice", address, CHANGE)
+        yield Notice(DONE, words, button=button, order=65)
 
 
 class OpenPracticeForm(NoteForm):

@@ -7,8 +7,8 @@ from django.template import Context
 from config.shared.admin.side_bar import MENU, Group, MenuEntry
 from config.shared.registry import PANELS, Panel
 from contests.features.toolchains.holders import holding
-from contests.features.toolchains.newer_python import newer_python_matters
-from contests.registry import MATTERS
+from contests.features.toolchains.newer_python import newer_python_notices
+from contests.registry import NOTICES
 from judging.models import Toolchain
 from runners.models import RunnerState
 
@@ -22,4 +22,4 @@ def _troubles_of_runner(page: Context) -> dict[str, Any]:
 
 MENU.add(MenuEntry(Group.JUDGING, 25, "Toolchains", "construction", Toolchain))
 PANELS.add(Panel("operators/runner", "toolchains/runner.html", _troubles_of_runner))
-MATTERS.add(newer_python_matters)
+NOTICES.add(newer_python_notices)

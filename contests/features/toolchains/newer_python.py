@@ -15,8 +15,8 @@ from contests.language_versions.changing import MOST_LIBRARIES, PERMISSION, Choi
 from contests.language_versions.follow import choose_for
 from contests.language_versions.rules import NUMPY
 from contests.language_versions.use import LanguageUse
-from contests.matters import Matter
 from contests.models import Activity, LanguageVersion, options_of
+from contests.notices import WARNING, Button, Notice
 from contests.visibility.access import has_ended
 from judging.models import Toolchain
 from judging.models.toolchains import lost_libraries
@@ -37,25 +37,27 @@ def _python_of(contest: Activity) -> LanguageVersion | None:
     return row if is_older else None
 
 
-def newer_python_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
+def newer_python_notices(contest: Activity, now: datetime) -> Iterator[Notice]:
     ticked = options_of(contest).languages
     row = None if has_ended(contest, at=now) or (ticked and CPYTHON not in ticked) else _python_of(contest)
     if row is None:
         return
-    bold = f"Teams get {version_title(CPYTHON, row.version)}."
+    title = f"Teams get {version_title(CPYTHON, row.version)}."
     if row.awaited and not row.awaited.failure:
         address = reverse("admin:judging_toolchain_change", args=[row.awaited.key])
-        rest = f"They get {TITLE} as soon as a runner has it."
-        yield Matter("newer Python", bold, rest, "Open the toolchain", address, red=False, icon="sync", for_setup=True)
+        detail = f"They get {TITLE} as soon as a runner has it."
+        button = Button("Open the toolchain", address)
+        yield Notice(WARNING, title, detail, button, icon="sync", for_setup=True)
         return
 
     standing = Choices(contest).standings.get(CPYTHON)
     newest = max(standing.offers if standing else (), key=release_numbers, default=row.version)
     # Once teams have verdicts, the choice is made.
     if release_numbers(newest) > release_numbers(row.version) and not LanguageUse(contest.id, CPYTHON).has_verdicts():
-        rest = f"{TITLE} could not be built: {row.awaited.failure}" if row.awaited else "The runners' own newer Python has no NumPy."
+        detail = f"{TITLE} could not be built: {row.awaited.failure}" if row.awaited else "The runners' own newer Python has no NumPy."
         address = reverse("admin:contests_activity_newer_python", args=[contest.id])
-        yield Matter("newer Python", bold, rest, f"Use {TITLE}", address, red=False, icon="info", permission=ADD, for_setup=True)
+        button = Button.dialog(f"Use {TITLE}", address, ADD)
+        yield Notice(WARNING, title, detail, button, icon="info", for_setup=True)
 
 
 class NewerPythonForm(NoteForm):

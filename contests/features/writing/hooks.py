@@ -5,9 +5,9 @@ from typing import Any
 from django.template import Context
 
 from config.shared.registry import PANELS, Panel
-from contests.features.writing.admin.renewing import renewal_matters
+from contests.features.writing.admin.renewing import renewal_notices
 from contests.features.writing.opening import can_edit
-from contests.registry import MATTERS
+from contests.registry import NOTICES
 
 
 def _editing(page: Context) -> dict[str, Any]:
@@ -26,4 +26,4 @@ PANELS.add(Panel("operators/problem links", "writing/edit_link.html", _editing))
 PANELS.add(Panel("operators/problem buttons", "writing/edit_button.html", _editing))
 PANELS.add(Panel("importing/failed generating", "writing/edit_solution.html"))
 
-MATTERS.add(renewal_matters)
+NOTICES.add(renewal_notices)

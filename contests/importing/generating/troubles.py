@@ -6,17 +6,16 @@ from datetime import datetime
 from django.urls import reverse_lazy
 
 from contests.importing.generating.status import generating_of
-from contests.matters import Trouble
 from contests.models import Activity, Assignment
+from contests.notices import WRONG, Button, Notice
 from contests.visibility.access import is_over
-from judging.alerts import FixPage
 from judging.models import ItemState, RejudgingItem, RejudgingState, present_versions
 from judging.models.present import lanes_without_tests
 
 MOST = 200
 
 
-def troubles(only: Activity | None, now: datetime) -> Iterator[Trouble]:
+def troubles(only: Activity | None, now: datetime) -> Iterator[Notice]:
     """Yield those of one contest, or of all."""
     lanes = lanes_without_tests()
     if not lanes:
@@ -36,15 +35,14 @@ def troubles(only: Activity | None, now: datetime) -> Iterator[Trouble]:
             continue
         holds_rejudging = unopened.filter(submission__lane=task.lane_id).exists()
         if holds_rejudging or not is_over(contest, at=now):
-            rest = f"{state.text} A rejudging waits for them." if holds_rejudging else state.text
+            detail = f"{state.text} A rejudging waits for them." if holds_rejudging else state.text
             address = reverse_lazy("jury_problems", args=[contest.slug])
-            yield Trouble(
-                f"generating {task.id}",
+            yield Notice(
+                WRONG,
                 f"{task.slug} has no tests.",
-                rest,
-                FixPage.CONTEST,
-                address,
-                contest,
-                red=True,
+                detail,
+                Button("Open problems", address),
+                key=f"generating {task.id}",
+                contest=contest,
                 problem=task,
             )

@@ -6,39 +6,36 @@ from dataclasses import replace
 from django.urls import reverse
 
 from config.shared.admin.html import page_of
-from contests.matters import DONE, TO_DO, WRONG, Check
 from contests.models import Activity
 from contests.models.options import is_class
+from contests.notices import DONE, TO_DO, WRONG, Button, Notice
 from contests.publishing import newest, readiness, superseded
 from contests.site.viewer import Viewer
 from contests.visibility.access import is_frozen
 
 
-def final_checks(viewer: Viewer) -> Iterator[Check]:
-    for offer in _ceremony(viewer):
-        yield replace(offer, order=40)
-    yield replace(_published(viewer.contest), order=60)
+def final_checks(viewer: Viewer) -> Iterator[Notice]:
+    contest = viewer.contest
+    if not is_class(contest) and is_frozen(contest, at=viewer.now):
+        address = reverse("jury_ceremony", args=[contest.slug])
+        button = Button("Award ceremony", address, "judging.view_submission")
+        title = "Optional: show the results on a projector first"
+        yield Notice(TO_DO, title, button=button, order=40)
+    yield replace(_published(contest), order=60)
 
 
-def _published(contest: Activity) -> Check:
+def _published(contest: Activity) -> Notice:
     """Say whether the results, known by their digest, are the published ones."""
-    publish = (reverse("admin:contests_activity_publish", args=[contest.id]), "dialog", "contests.publish_results")
+    address = reverse("admin:contests_activity_publish", args=[contest.id])
+    publish = Button.dialog("Publish final results", address, "contests.publish_results")
     published = newest(contest)
     if published is None:
-        return Check(TO_DO, "Final results are not published", "Publish final results", *publish)
+        return Notice(TO_DO, "Final results are not published", button=publish)
+    number, anew = f"number {published.number}", replace(publish, label="Publish them anew")
     if published.results_sha256 != readiness(contest).sum and superseded(published):
-        return Check(
-            WRONG, f"The results have changed since they were published as number {published.number}", "Publish them anew", *publish
-        )
+        title = f"The results have changed since they were published as {number}"
+        return Notice(WRONG, title, button=anew)
     if published.despite:
-        return Check(TO_DO, f"The results were published as number {published.number}, but as not final", "Publish them anew", *publish)
-    return Check(DONE, f"Final results are published, number {published.number}", "Open", page_of(published))
-
-
-def _ceremony(viewer: Viewer) -> list[Check]:
-    """Offer the ceremony while the freeze still hides results."""
-    if is_class(viewer.contest):
-        return []
-    address = reverse("jury_ceremony", args=[viewer.contest.slug])
-    offer = Check(TO_DO, "Optional: show the results on a projector first", "Award ceremony", address, permission="judging.view_submission")
-    return [offer] if is_frozen(viewer.contest, at=viewer.now) else []
+        return Notice(TO_DO, f"The results were published as {number}, but as not final", button=anew)
+    title = f"Final results are published, {number}"
+    return Notice(DONE, title, button=Button("Open", page_of(published)))

@@ -5,8 +5,8 @@ from datetime import datetime
 
 from django.urls import reverse
 
-from contests.matters import Matter
 from contests.models import Activity, PointsCorrection
+from contests.notices import WARNING, Button, Notice
 from contests.scoreboard.facts import present_points
 from contests.standings.points import format_points
 from judging.text import many
@@ -14,7 +14,7 @@ from judging.text import many
 NAMED_TEAMS = 3
 
 
-def points_matters(contest: Activity, _now: datetime) -> Iterator[Matter]:
+def points_notices(contest: Activity, _now: datetime) -> Iterator[Notice]:
     """Yield a line for each such problem, until the jury has rejudged it or published the results again."""
     corrections = PointsCorrection.objects.filter(assignment__round__activity=contest, changes__isnull=False).exclude(changes=[])
     for correction in corrections.select_related("assignment").order_by("assignment"):
@@ -26,15 +26,11 @@ def points_matters(contest: Activity, _now: datetime) -> Iterator[Matter]:
             advice = "Its package gives 1 point, which counted as a whole pass-fail problem. If it must give more, edit it and rejudge it."
         if contest.publications.exists():
             advice += " The published results have the old points: publish them again."
-        yield Matter(
-            matter=f"corrected {correction.assignment_id}",
-            bold=f"The upgrade corrected points on {letter}.",
-            rest=f"{_changes(contest, correction)} {advice}",
-            button=f"Rejudge {letter}",
-            address=reverse("jury_submissions", args=[contest.slug], query={"problem": letter}),
-            red=False,
-            icon="replay",
-        )
+        title = f"The upgrade corrected points on {letter}."
+        detail = f"{_changes(contest, correction)} {advice}"
+        address = reverse("jury_submissions", args=[contest.slug], query={"problem": letter})
+        button = Button(f"Rejudge {letter}", address)
+        yield Notice(WARNING, title, detail, button, icon="replay")
 
 
 def _is_settled(contest: Activity, correction: PointsCorrection) -> bool:

@@ -15,12 +15,12 @@ from config.shared.admin.confirmation import ConfirmSummaryMixin
 from config.shared.admin.forms import ReasonForm
 from config.shared.database import database_now
 from contests import publishing
-from contests.admin.problems.fitting import unfitting_matters
+from contests.admin.problems.fitting import unfitting_notices
 from contests.admin.shared.export_notes import unsettled_notes
 from contests.admin.shared.page import sight_of
-from contests.matters import Matter
 from contests.models import Activity
 from contests.models.options import is_class
+from contests.notices import Notice
 from contests.problems.earlier_code import unequal_code_warnings
 from contests.publishing import Override, Readiness
 from contests.publishing.admin.cut_offs import cut_offs
@@ -86,8 +86,8 @@ class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
         return publishing.readiness(self.obj)
 
     @cached_property
-    def unfitting(self) -> list[Matter]:
-        return list(unfitting_matters(self.obj))
+    def unfitting(self) -> list[Notice]:
+        return list(unfitting_notices(self.obj))
 
     def is_routine(self) -> bool:
         """Results that are not final, or that correct earlier ones, need a reason."""
@@ -117,7 +117,7 @@ class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
             yield from (f"Not settled: {line}" for line in unsettled_notes(settlement, settlement.board.balloons))
         yield from unequal_code_warnings(Lane.objects.filter(assignment__round__activity=self.obj))
         for question in self.unfitting:
-            yield f"{question.bold} {question.rest}"
+            yield f"{question.title} {question.detail}"
             if self.request.user.has_perm(question.permission):
                 yield html.ask(question.button, question.address, "link")
         for lines_of in BEFORE_PUBLISHING:

@@ -246,7 +246,7 @@ def test_the_closing_list_leads_from_the_end_to_the_final_results(client, runnin
     client.post(f"/admin/contests/activity/{contest.id}/reveal/", {"reason": "the ceremony is over"})
 
     assert "Every submission has a verdict" in page
-    assert "1 clarification without an answer" in page
+    assert "1 clarification waits for an answer" in page
     assert "Reveal the scoreboard" in page
     assert "Only teams and jury see the final scoreboard" in words(client.get(DESK))
     onlooker = words(hired("observer").get(DESK))

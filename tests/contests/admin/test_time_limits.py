@@ -7,7 +7,8 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
-from contests.admin.problems.rows import MEASURED_LIMIT, rows_of
+from contests.admin.problems.rows import rows_of
+from contests.admin.problems.time_chart import MEASURED_LIMIT
 from contests.models import Activity, Assignment
 from contests.pools.routing import assign
 from contests.problems.packages import set_time_limit

@@ -235,7 +235,7 @@ def test_only_an_operator_of_the_exam_allows_it(lesson, teacher):
     colleague = factories.logged_in(account)
 
     overview = words(colleague.get("/admin/contest/cup/"))
-    assert f"Problem {letter} is hidden from 1 team: it is still a secret in another contest." in overview
+    assert f"Problem {letter} is hidden from 1 team. It is still a secret in another contest." in overview
     assert colleague.post(dialog(exam, "allow-twins")).status_code == 404
     overview = words(teacher.get("/admin/contest/exam/"))
     assert ("Problem A is hidden in Spring cup" in overview, "is not secret" in overview) == (True, False)

@@ -153,7 +153,7 @@ def test_a_hidden_problem_is_red_an_hour_before_and_the_pupil_reads_why(lesson, 
     assert red_alerts() == []
 
     clock.forward(minutes=61)
-    assert red_alerts() == ["Spring cup: 1 pupil cannot work on A, which Final keeps secret."]
+    assert red_alerts() == ["Spring cup: Problem A is hidden from 1 pupil."]
 
     clock.forward(hours=1)
     page = ravens.get(PAGE)
@@ -161,8 +161,8 @@ def test_a_hidden_problem_is_red_an_hour_before_and_the_pupil_reads_why(lesson, 
     assert "another contest still keeps it secret. It appears here by itself. If you need it now, tell the teacher." in words(page)
     assert "Open a problem" not in words(ravens.get("/contests/cup"))
     overview = teacher.get("/admin/contest/cup/")
-    urgent = takewhile(lambda line: line[0].red, overview.context["attention"])
-    assert "Problem A is hidden from 1 pupil:" in [matter.bold for matter, _ in urgent]
+    urgent = takewhile(lambda line: line[0].is_red, overview.context["attention"])
+    assert "Problem A is hidden from 1 pupil." in [matter.title for matter, _ in urgent]
     assert "Let the points stand" not in words(overview)
     assert f"hidden in Spring cup, from {hidden.participants.get().name}," in words(teacher.get("/admin/contest/final/"))
 

@@ -5,7 +5,7 @@ import io
 import pytest
 
 from config.shared.database import database_now
-from contests.admin.overview.secrets import leak_matters
+from contests.admin.overview.secrets import leak_notices
 from contests.models import Activity, Assignment, Colleague, ContestOptions, Round
 from contests.models.problems import ReadSolution
 from contests.pools.routing import assign
@@ -140,7 +140,7 @@ def test_any_contest_is_told_of_a_statement_that_shows_early_but_not_by_another_
     Activity.objects.filter(id=other.id).update(opens_at=now + HOUR)
 
     def told():
-        return [matter.bold for matter in leak_matters(Activity.objects.get(id=other.id), now, None)]
+        return [matter.title for matter in leak_notices(Activity.objects.get(id=other.id), now, None)]
 
     assert told() == ["A problem of this contest is not secret."]
     Activity.objects.filter(id=other.id).update(organization=factories.OrganizationFactory())

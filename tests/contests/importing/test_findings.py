@@ -73,7 +73,7 @@ def test_a_limit_in_the_story_is_proposed_and_one_click_settles_it(client, conte
     assert rows_of(contest)[0].needs_limit
     press(client, page, "accept-limits")
     [row] = rows_of(contest)
-    assert (row.limit, row.urgent_notes) == (30, [])
+    assert (row.chart.limit, row.urgent_notes) == (30, [])
 
 
 @pytest.mark.exhaustive
@@ -90,8 +90,8 @@ def test_a_story_proposes_no_limit_that_the_jurys_solutions_miss(client, contest
     queue.sweep()
 
     [row] = rows_of(contest)
-    assert (row.needs_limit, row.proposal.seconds) == (True, 2)
-    assert "Its time limit is 100 ms." in row.proposal.reason
+    assert (row.needs_limit, row.chart.proposal.seconds) == (True, 2)
+    assert "Its time limit is 100 ms." in row.chart.proposal.reason
 
 
 @pytest.mark.exhaustive
@@ -116,7 +116,7 @@ def test_an_automatic_limit_gives_way_to_a_new_suggestion(client, contest, kind)
     drop(client, contest, sum=folder)
 
     [row] = rows_of(contest)
-    assert (row.needs_limit, row.proposal.seconds) == (True, 5)
+    assert (row.needs_limit, row.chart.proposal.seconds) == (True, 5)
     set_time_limit(row.task, 2)
     drop(client, contest, sum=folder | {"9.in": "5 5\n", "9.out": "10\n"})
     assert rows_of(contest)[0].limit == 2
@@ -129,7 +129,7 @@ def test_a_limit_that_is_typed_in_an_edit_settles_the_suggestion(client, contest
     Form(client, EDIT).fill(time_limit="3").save()
 
     [row] = rows_of(contest)
-    assert (row.limit, row.urgent_notes) == (3, [])
+    assert (row.chart.limit, row.urgent_notes) == (3, [])
 
 
 def test_another_limit_in_the_contests_list_is_a_new_warning(tmp_path):

@@ -125,7 +125,7 @@ def test_a_problem_is_not_ready_between_its_tests_and_their_trial(client, proble
     generate()
     assert "1, being tried" in shown(client)
 
-    monkeypatch.setattr("contests.admin.problems.rows.TRIAL_BEGINS_WITHIN", timedelta(0))
+    monkeypatch.setattr("contests.admin.problems.trial_progress.TRIAL_BEGINS_WITHIN", timedelta(0))
     assert "1, not tried" in shown(client)
 
 

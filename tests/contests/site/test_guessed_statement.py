@@ -55,7 +55,7 @@ def test_it_is_red_an_hour_before_and_a_week_without_it_is_not_settled(cup, cloc
 
     assert alerts() == []
     clock.forward(minutes=61)
-    assert alerts() == ["Spring cup: The statement of problem A is hidden from teams."]
+    assert alerts() == ["Spring cup: Problem A is doubtful."]
 
     clock.forward(hours=1)
     page = words(cup.browser(Role.TEAM).get("/contests/cup/problems/A"))

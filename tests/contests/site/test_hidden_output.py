@@ -7,7 +7,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from config.shared.database import database_now
-from contests.admin.overview.secrets import included_file_matters
+from contests.admin.overview.secrets import included_file_notices
 from contests.importing import copying
 from contests.importing.problems import drop
 from contests.models import Assignment, ContestOptions
@@ -164,7 +164,7 @@ def test_show_output_holds_only_for_the_files_of_that_moment(db):
 
 def test_the_overview_asks_about_a_stored_problem_until_the_jury_has_chosen(lesson, graded, jury):
     def asked():
-        return [matter.bold for matter in included_file_matters(lesson.contest, database_now())]
+        return [matter.title for matter in included_file_notices(lesson.contest, database_now())]
 
     assert asked() == ["A program can print grader.c of problem B."]
 

@@ -212,7 +212,7 @@ def test_a_step_whose_items_meet_locks_has_failed(db, monkeypatch):
 
 
 def test_the_overview_opens_while_a_features_troubles_cannot_be_read(hall_1, operator, monkeypatch):
-    monkeypatch.setattr("contests.matters.TROUBLES", [broken])
+    monkeypatch.setattr("contests.notices.ALERTED", [broken])
 
     assert "cannot check the contests' problems" in words(operator.get("/admin/contest/school/"))
     assert "unchecked" in [alert["kind"] for alert in operator.get("/api/v1/alerts").json()["alerts"]]

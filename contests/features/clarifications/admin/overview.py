@@ -12,11 +12,10 @@ from django.urls import reverse
 from config.shared.admin.side_bar import Mark
 from contests.admin.shared.taken import takers
 from contests.admin.submissions.verdicts import length
-from contests.matters import DONE, TO_DO, Check, Matter
 from contests.models import Activity, Clarification
+from contests.notices import DONE, TO_DO, Button, Notice
 from contests.site.viewer import Viewer
 from contests.site.wording import worded
-from judging.text import many
 
 MOST_QUESTIONS = 5
 ANSWER = "contests.answer_clarification"
@@ -47,23 +46,26 @@ def panel_facts(page: Context) -> dict[str, Any]:
     }
 
 
-def matters(contest: Activity, now: datetime) -> Iterator[Matter]:
-    open_ = _open_in(contest)
-    oldest = open_.first()
-    if oldest is not None:
-        count = open_.count()
-        bold = "1 $clarification waits for an answer," if count == 1 else f"{count} $clarifications wait for an answer,"
-        bold = worded(bold, contest)
-        address = reverse("admin:contests_clarification_answer", args=[oldest.id])
-        waits = f"the oldest for {length(now - oldest.asked_at)}."
-        yield Matter("questions", bold, waits, "Answer", address, oldest.asked_at, red=False, icon="forum", permission=ANSWER)
-
-
-def final_checks(viewer: Viewer) -> Iterator[Check]:
-    questions = _open_in(viewer.contest)
-    if not questions:
-        yield Check(DONE, worded("No $clarification is open", viewer.contest), order=30)
+def notices(contest: Activity, now: datetime) -> Iterator[Notice]:
+    questions = _open_in(contest)
+    oldest = questions.first()
+    if oldest is None:
         return
-    address = reverse("admin:contests_clarification_answer", args=[questions[0].id])
-    unanswered = many(len(questions), worded("$clarification", viewer.contest))
-    yield Check(TO_DO, f"{unanswered} without an answer", "Answer", address, "dialog", ANSWER, order=30)
+    count = questions.count()
+    waiting = "1 $clarification waits" if count == 1 else f"{count} $clarifications wait"
+    address = reverse("admin:contests_clarification_answer", args=[oldest.id])
+    yield Notice(
+        TO_DO,
+        worded(f"{waiting} for an answer,", contest),
+        f"the oldest for {length(now - oldest.asked_at)}.",
+        Button.dialog("Answer", address, ANSWER),
+        key="questions",
+        since=oldest.asked_at,
+        icon="forum",
+        order=30,
+    )
+
+
+def final_checks(viewer: Viewer) -> list[Notice]:
+    done = Notice(DONE, worded("No $clarification is open", viewer.contest), order=30)
+    return list(notices(viewer.contest, viewer.now)) or [done]

@@ -6,18 +6,19 @@ from datetime import datetime
 from django.urls import reverse
 
 from contests.features.comments.threads import unread_answers
-from contests.matters import Matter
 from contests.models import Activity, ContestSubmission
+from contests.notices import WARNING, Button, Notice
 from judging.text import many
 
 
-def answer_matters(contest: Activity, _now: datetime) -> Iterator[Matter]:
+def answer_notices(contest: Activity, _now: datetime) -> Iterator[Notice]:
     """Yield a line that leads to the answer to a comment that has waited longest."""
     unread = unread_answers(contest)
     if unread:
-        bold = f"{many(len(unread), 'program')} with unread answers to comments."
+        title = f"{many(len(unread), 'program')} with unread answers to comments."
         address = reverse("jury_submission", args=[contest.slug, unread[0].submission])
-        yield Matter("unread answers", bold, "", "Read the oldest", address, red=False, icon="comment")
+        button = Button("Read the oldest", address)
+        yield Notice(WARNING, title, button=button, key="unread answers", icon="comment")
 
 
 def with_unread_answers(contest: Activity) -> list[ContestSubmission]:

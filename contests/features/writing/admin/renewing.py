@@ -21,8 +21,8 @@ from contests.features.writing.admin.subject import EDIT
 from contests.features.writing.drafts import Draft
 from contests.features.writing.opening import open_problem
 from contests.features.writing.saving import Edit, save_edit, shown_content
-from contests.matters import Matter
 from contests.models import Activity, Assignment
+from contests.notices import WARNING, Button, Notice
 from contests.problems import trials
 from contests.problems.review import OLD_DRIVER_FAULTS
 from contests.problems.sharing import contests_with
@@ -49,22 +49,16 @@ def _has_old_driver(version: ProblemVersion | None) -> bool:
         return False
 
 
-def renewal_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
+def renewal_notices(contest: Activity, now: datetime) -> Iterator[Notice]:
     """Yield a line for each exercise that needs a renewal."""
     exercises = list(assignments_of(contest).filter(problem__versions__facts__features__contains=[FUNCTION_CALLS]).distinct())
     versions = present_versions(exercises) if exercises else {}
     for exercise in exercises:
         if _has_old_driver(versions.get(exercise.id)):
-            yield Matter(
-                f"renewal {exercise.id}",
-                f"Problem {exercise.slug} still tests function calls the way an earlier release of Assize did.",
-                OLD_DRIVER_FAULTS,
-                f"Renew {exercise.slug}",
-                reverse("admin:contests_assignment_renew", args=[exercise.id]),
-                red=False,
-                permission=EDIT,
-                for_setup=True,
-            )
+            title = f"Problem {exercise.slug} still tests function calls the way an earlier release of Assize did."
+            address = reverse("admin:contests_assignment_renew", args=[exercise.id])
+            button = Button.dialog(f"Renew {exercise.slug}", address, EDIT)
+            yield Notice(WARNING, title, OLD_DRIVER_FAULTS, button, for_setup=True)
 
 
 class RenewalForm(ActionForm):

@@ -123,7 +123,7 @@ def test_cancelled_runs_are_red_for_several_teams_of_a_running_contest(lesson, c
         Activity.objects.update(closes_at=clock.now())
 
     for contest in (lesson.contest, None):
-        [cancelled] = [one for one in troubles(contest, clock.now()) if "cancelled" in one.bold]
+        [cancelled] = [one for one in troubles(contest, clock.now()) if "cancelled" in one.title]
         assert cancelled.red is is_red
 
 

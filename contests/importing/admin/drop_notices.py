@@ -8,9 +8,10 @@ from django.conf import settings
 from django.http import HttpRequest
 from django.urls import reverse
 
+from contests.admin.problems.readiness import show_problems
 from contests.importing.admin.drop_reports import DropReport, refusals_of, reports_of
-from contests.matters import BUSY, TO_DO, WRONG, Check, Matter
 from contests.models import Activity, Drop, DropPurpose, DropState
+from contests.notices import BUSY, TO_DO, WARNING, WRONG, Button, Notice
 from contests.registry import IncomingProblems
 from contests.site.viewer import Viewer
 from contests.tasks import why_tasks_wait
@@ -30,30 +31,26 @@ def incoming(request: HttpRequest, viewer: Viewer, replacing: UUID | None) -> In
         "max_bytes": max_package_bytes(),
         "max_files": settings.DATA_UPLOAD_MAX_NUMBER_FILES,
     }
-    show = ("Show", reverse("jury_overview", args=[viewer.contest.slug], query={"step": "problems"}))
-    unusable = [Check(WRONG, f"{name} cannot be used", *show) for name in refused]
+    show = show_problems(viewer.contest)
+    unusable = [Notice(WRONG, f"{name} cannot be used", button=show) for name in refused]
     return IncomingProblems(facts, [*_checks(drops, show), *unusable], is_busy)
 
 
-def _checks(reports: Iterable[DropReport], show: tuple[str, str]) -> Iterator[Check]:
+def _checks(reports: Iterable[DropReport], show: Button) -> Iterator[Notice]:
     for report in reports:
         name = report.drop.name
         if report.guesses:
-            yield Check(TO_DO, f"{name}: confirm or leave out {many(len(report.guesses), 'problem')}", *show)
+            title = f"{name}: confirm or leave out {many(len(report.guesses), 'problem')}"
+            yield Notice(TO_DO, title, button=show)
         elif report.preview_address:
-            yield Check(TO_DO, f"{name} was read and waits for your confirmation", *show)
+            yield Notice(TO_DO, f"{name} was read and waits for your confirmation", button=show)
         if report.is_in_progress:
-            yield Check(BUSY, f"{name} is being imported. {report.progress}", *show)
+            yield Notice(BUSY, f"{name} is being imported. {report.progress}", button=show)
 
 
-def drop_matters(contest: Activity, _now: datetime) -> Iterator[Matter]:
+def drop_notices(contest: Activity, _now: datetime) -> Iterator[Notice]:
     """Name the guesses that wait for a director, in a contest that has begun."""
     for drop in Drop.objects.filter(contest=contest, state=DropState.ASKING, purpose=DropPurpose.PROBLEMS):
-        yield Matter(
-            f"drop {drop.id}",
-            f"{drop.name} waits for your confirmation.",
-            "Assize had to guess which problems it holds. Teams do not see those yet.",
-            "Open problems",
-            reverse("jury_problems", args=[contest.slug]),
-            red=False,
-        )
+        detail = "Assize had to guess which problems it holds. Teams do not see those yet."
+        button = Button("Open problems", reverse("jury_problems", args=[contest.slug]))
+        yield Notice(WARNING, f"{drop.name} waits for your confirmation.", detail, button)
