@@ -7,7 +7,7 @@ from typing import Any
 from uuid import UUID
 
 from judging.admin.pool_status import PoolStatus, pool_status
-from judging.alerts.checks.work import MOST_OFFERS
+from judging.alerts.checks.work.offers import MOST_OFFERS
 from judging.alerts.kinds import Alert, Level
 from judging.capacity import COMING_CONTESTS, ExpectedWork, Survey, state_of
 from judging.capacity.pools import PoolState

@@ -26,7 +26,7 @@ from judging.alerts.checks.missing_files import TASKS, Miss, Tasks
 from judging.alerts.current import RECENT_ALERTS, Kinds, current_alerts, kind_named
 from judging.alerts.checks.runners import unequal_pools
 from judging.alerts.checks.servers import disk_alerts
-from judging.alerts.checks.work import of_work
+from judging.alerts.checks.work.source import of_work
 
 # Who is told?
 from judging.alerts.terminal import AlertWatch

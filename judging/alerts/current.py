@@ -6,8 +6,10 @@ from dataclasses import replace
 import structlog
 
 from config.db_backend import call
-from judging.alerts.checks import clock, late_jobs, missing_files, old_runners, queue, runners, servers, stalled_jobs, unequal_judges, work
+from judging.alerts.checks import clock, late_jobs, missing_files, old_runners, queue, runners, servers, stalled_jobs, unequal_judges
 from judging.alerts.checks.pools import BEHIND, TOO_FEW
+from judging.alerts.checks.work.kinds import MAINTENANCE
+from judging.alerts.checks.work.source import of_work
 from judging.alerts.kinds import ALERTS, Alert, FixPage, Kind, Source, known_alerts, measured_again
 from judging.alerts.recent import Recent
 from judging.capacity.survey import Survey
@@ -19,7 +21,7 @@ SOURCE_SECONDS = 10
 UNCHECKED = Kind("unchecked", FixPage.SERVER, "the-server-is-in-trouble", measured_again)
 SOURCES = (
     servers.of_servers,
-    work.of_work,
+    of_work,
     missing_files.of_missing_files,
     runners.of_runners,
     old_runners.of_releases,
@@ -43,7 +45,7 @@ class Kinds:
     PAUSED = runners.PAUSED
     SILENT = runners.SILENT
     NO_SERVER = servers.NO_SERVER
-    MAINTENANCE = work.MAINTENANCE
+    MAINTENANCE = MAINTENANCE
     UNCHECKED = UNCHECKED
 
 
@@ -62,7 +64,7 @@ def current_alerts(survey: Survey | None = None) -> list[Alert]:
     survey = survey or Survey()
     began = {key: incident.began_at for key, incident in survey.incidents.items()}
     found = {alert.key: alert for source in (*SOURCES, *ALERTS) for alert in _ask(source, survey)}
-    if UNCHECKED.key(work.of_work.name) in found:
+    if UNCHECKED.key(of_work.name) in found:
         # It is now unknown whether other runners can do a silent runner's work.
         found |= {key: replace(alert, red=True) for key, alert in found.items() if alert.kind is runners.SILENT}
     dated = [replace(alert, since=alert.since or began.get(key, survey.now)) for key, alert in found.items()]
@@ -83,7 +85,7 @@ def _ask(source: Source, survey: Survey) -> Iterator[Alert]:
         log.exception("alerts_not_found", source=source.name)
         headline = f"Assize cannot check {source.name}, so alerts may be missing or outdated."
         # The uptime check and the ping must not say that all is well when they cannot know.
-        is_vital = source in (servers.of_servers, work.of_work)
+        is_vital = source in (servers.of_servers, of_work)
         yield Alert(UNCHECKED, headline, "The log says more.", source.name, cause=error_line(error), stops_contest=is_vital)
         # The lanes of stored alerts are unknown, so hide them from every contest's overview.
         yield from (replace(alert, concerns=frozenset([source.name])) for alert in known_alerts(survey, *source.kinds))

@@ -11,7 +11,7 @@ from django.db.models import Max
 
 from judging.alerts.checks.pools import misses_runners
 from judging.alerts.checks.servers import NO_SERVER
-from judging.alerts.checks.work import CONTEST, MAINTENANCE, REPLACED, STATES, pools_in_trouble
+from judging.alerts.checks.work.kinds import CONTEST, MAINTENANCE, REPLACED, STATES, pools_in_trouble
 from judging.alerts.current import kind_named
 from judging.alerts.kinds import NO_PROOF, Level
 from judging.capacity.survey import Survey

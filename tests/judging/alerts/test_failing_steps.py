@@ -18,7 +18,7 @@ from config.shared.registry import PERIODIC, Every
 from judging import queue
 from judging.alerts.checks.queue import of_the_ledger, of_the_reaper
 from judging.alerts.checks.servers import note_server
-from judging.alerts.checks.work import of_work
+from judging.alerts.checks.work.source import of_work
 from judging.alerts.current import SOURCES, current_alerts
 from judging.alerts.kinds import ALERTS
 from judging.alerts.watch import watch

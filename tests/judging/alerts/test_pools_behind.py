@@ -10,7 +10,7 @@ from contests.pools.priority import prioritise_contest
 from contests.pools.routing import retag_activity
 from judging import queue
 from judging.alerts.checks.pools import BEHIND
-from judging.alerts.checks.work import SLOW
+from judging.alerts.checks.work.kinds import SLOW
 from judging.alerts.current import current_alerts
 from judging.capacity import history, waits
 from judging.capacity.backlogs import backlogs

@@ -11,7 +11,7 @@ from contests.pools import reservation, usage
 from judging import queue
 from judging.admin.charts import chart
 from judging.alerts import incidents
-from judging.alerts.checks.work import CONTEST
+from judging.alerts.checks.work.kinds import CONTEST
 from judging.alerts.kinds import Alert
 from judging.alerts.watch import note_alerts
 from judging.models import AlertPeriod, Installation, LeaseToken
