@@ -124,7 +124,7 @@ def test_cancelled_runs_are_red_for_several_teams_of_a_running_contest(lesson, c
 
     for contest in (lesson.contest, None):
         [cancelled] = [one for one in troubles(contest, clock.now()) if "cancelled" in one.title]
-        assert cancelled.red is is_red
+        assert cancelled.is_red is is_red
 
 
 def test_only_its_team_reads_a_run(lesson):
