@@ -2,12 +2,13 @@
 
 import base64
 import json
+import re
 import socket
 import subprocess
 import sys
 import time
 from contextlib import contextmanager
-from uuid import uuid4
+from pathlib import Path
 
 import django
 
@@ -19,14 +20,14 @@ from django.contrib.auth.models import User
 from django.test import Client
 from websockets.sync.client import connect
 
-from judging import files, queue
+from judging import queue
 from judging.ledger.audit import audit
-from judging.models import AuditResult, Job, Lane, Problem, ProblemVersion
+from judging.models import AuditResult, Job
 from runners import authentication
-from runners.models import Pool, Runner
+from runners.models import Runner
 from tests.system.features.visits.crawling import crawl
 
-TYPE = "standard-io@1"
+TYPE = "sum@1"
 
 
 def until(is_done):
@@ -56,15 +57,18 @@ def served():
         server.wait()
 
 
-problem = Problem.objects.create(organization=uuid4(), slug="sum", title="Sum", problem_type=TYPE)
-version = ProblemVersion.objects.create(problem=problem, number=1)
-lane = Lane.objects.create(problem=problem, problem_type=TYPE, external=False, pools=["hall"])
-Pool.objects.get_or_create(name="hall")
+[EXAMPLE] = re.findall(r"(?s)```python\n(.*?)```", Path("docs/develop/queue-alone.md").read_text())
+example = {}
+exec(EXAMPLE, example)
+unsent = [example["receipt"].job]
 
 
 def submitted():
-    source = files.store(iter([b"print(1)"]), name="a.py", uploaded_by=None, most_bytes=100)
-    new = queue.NewSubmission(lane=lane.id, version=version.id, files=(queue.SourceFile("source", "a.py", source.id, source.sha256),))
+    """Return the job of the manual's example, and later further jobs like it."""
+    if unsent:
+        return unsent.pop()
+    first = example["submission"]
+    new = queue.NewSubmission(lane=first.lane, version=first.version, files=first.files)
     return queue.submit(new, actor="user:1").job
 
 
