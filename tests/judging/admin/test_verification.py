@@ -132,8 +132,8 @@ def test_what_was_found_is_compared_with_what_was_promised(client):
     page = words(page_of(client, batch))
     assert "2 as expected, 1 not." in page
     assert "promised Wrong answer" in page
-    assert "Slowest test (time limit 1000 ms)" in page
-    assert "34 ms" in page
+    assert "Time limit 1000 ms" in page
+    assert "slowest test 34 ms" in page
 
 
 def test_all_as_promised_is_said_so_on_the_version_s_page(client):

@@ -211,7 +211,7 @@ def test_the_manuals_lines_lead_from_ones_own_postgresql_to_a_verdict(checkout, 
 
 @pytest.mark.sandbox
 @pytest.mark.browser
-def test_the_guide_leads_from_the_readmes_lines_to_a_verdict(checkout, open_window):
+def test_the_readmes_steps_lead_to_the_verdicts_that_it_shows(checkout, open_window):
     needs.languages("python3")
     migrate, create_superuser, runserver = readme_lines("python3 manage.py migrate")
     checkout.run(migrate)
@@ -225,13 +225,21 @@ def test_the_guide_leads_from_the_readmes_lines_to_a_verdict(checkout, open_wind
     page.locator("#first-verdict").wait_for()
 
     checkout.start(*readme_lines(".venv/bin/python -m runners.agent"))
-    page.locator("#first-verdict").get_by_role("button", name="Approve").click()
-    page.get_by_label("I have compared the fingerprint").check()
-    page.get_by_role("button", name="Approve this runner").click()
-    page.get_by_role("button", name="Judge the example").click()
+    section = (PROJECT / "README.md").read_text().partition("## Get your first verdict")[2].partition("\n## ")[0]
+    # A bold text at the start of a line is a step's heading.
+    approve, compared, confirm, judge = re.findall(r"(?<=[a-z] )\*\*(\w[^*]*)\*\*", section)
+    page.locator("#first-verdict").get_by_role("button", name=approve).click()
+    page.get_by_label(compared).check()
+    page.get_by_role("button", name=confirm, exact=True).click()
+    page.get_by_role("button", name=judge, exact=True).click()
 
-    found = page.locator("#verification td strong")
-    expect(found).to_contain_text(["Accepted", "Wrong answer"], timeout=PATIENCE_MS)
+    headings, *programs = [row.strip("| ").split(" | ") for row in re.findall(r"(?m)^\| .*", section)]
+    expect(page.locator("#verification th")).to_have_text(headings, timeout=PATIENCE_MS)
+    for cells in programs:
+        shown = [cell.strip("`") for cell in cells]
+        row = page.locator("#verification tr", has_text=shown[0])
+        expect(row.locator("td")).to_contain_text(shown, timeout=PATIENCE_MS)
+    expect(page.locator("#verification td strong")).to_have_count(len(programs))
 
 
 @pytest.mark.sandbox
