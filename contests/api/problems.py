@@ -19,7 +19,7 @@ from contests.api.base import ContestViewSet
 from contests.api.changes import change_if_confirmed
 from contests.errors import ProblemUnknown
 from contests.pools.routing import configure
-from contests.problems import packages, trials
+from contests.problems import contest_settings, trials
 from contests.problems.holds import answer
 from contests.problems.outdated import outdated_of
 from contests.problems.own_types import validate_config, validate_limits
@@ -160,9 +160,9 @@ class ProblemViewSet(ContestViewSet):
                 "color": present.color,
                 "points": present.points,
                 "tries": present.submission_limit,
-                "seconds": packages.time_limit(present),
+                "seconds": contest_settings.time_limit(present),
             }
-            packages.adjust(present, stored | asked)
+            contest_settings.adjust(present, stored | asked)
 
         change_if_confirmed(request, assignment, change, confirm=asked.get("confirm", ""))
         self.note(assignment, f"Problem {problem} was changed. {asked['reason']}")

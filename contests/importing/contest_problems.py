@@ -21,7 +21,7 @@ from contests.models import Activity, Assignment, Round
 from contests.models.external_ids import keep_problem_id
 from contests.models.problems import HANDOUT, PyPyByDefault
 from contests.pools.routing import configure
-from contests.problems import hidden_output, packages
+from contests.problems import hidden_output, letters, packages
 from contests.problems.own_types import is_own_type, validate_config, validate_new_type
 from contests.problems.statements import statement_of
 from contests.problems.statements.contents import extracted
@@ -273,7 +273,7 @@ def use_problem(contest: Activity, problem: PreparedProblem, *, part: Round | No
     task = packages.use(contest, package, problem.file, after_start=True, part=part)  # the import may just have set a past start
     if part and task.round_id != part.id:
         save_change(contest, MoveProblem(task.id, part.id))
-    letter = package.letter if package.letter and not packages.with_letter(contest, package.letter, but=task.id) else task.slug
+    letter = package.letter if package.letter and not letters.with_letter(contest, package.letter, but=task.id) else task.slug
     points = task.points if problem.points is None else problem.points
     Assignment.objects.filter(id=task.id).update(slug=letter, color=package.color or task.color, points=points, **problem.settings)
     keep_problem_id(task, problem.external_id)

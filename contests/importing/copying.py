@@ -16,7 +16,7 @@ from contests.models.problems import PyPyByDefault
 from contests.models.teams import SCHOOL_FIELDS, CodeState, profile_of
 from contests.pools.routing import assign
 from contests.problems import hidden_output
-from contests.problems.packages import letter_at
+from contests.problems.letters import letter_at
 from contests.problems.trials import prove_later
 from contests.schedule.copied_times import AddParts, Shift
 from contests.schedule.part_changes import AddProblems

@@ -1,5 +1,6 @@
 """A contest's problems: packages, statements and languages.
 
+- How a package becomes a problem or a new version: `packages.py`.
 - Which Python judges a program whose sender has chosen none: `default_python.py`.
 - What a verdict rests on, and whether two such bases judge alike: `basis.py`.
 - Which verdicts are outdated: `outdated.py`.

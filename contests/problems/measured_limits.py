@@ -9,8 +9,8 @@ from django.db.models import Exists, OuterRef
 from contests.models import Assignment
 from contests.models.options import is_class
 from contests.problems import trials
+from contests.problems.contest_settings import set_time_limit, time_limit
 from contests.problems.evidence import MEASURING, evidence_of
-from contests.problems.packages import set_time_limit, time_limit
 from contests.problems.review import SUGGESTED_TIME, findings_on
 from contests.problems.statements import statement_of
 from judging.models import Lane, ProblemVersion, Verification, VerificationState, present_version

@@ -1,48 +1,40 @@
-"""Problems of a contest from their packages: a dropped ZIP says its type, title, limits, tests and statement by itself."""
+"""Read and store a package, and make it a new problem or the next version of a problem."""
 
 import hashlib
 import io
-import json
-import re
 import zipfile
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
-from typing import IO, Any
+from typing import IO
 from uuid import UUID
 
 from django.db import IntegrityError
-from django.db.models import F, ProtectedError, Q, QuerySet, Value
-from django.db.models.functions import Concat
+from django.db.models import Q
 
 from config.shared import scratch_folders
 from config.shared.database import database_now
-from contests.errors import ContestHasBegun, PackageRefused, ProblemInUse
+from contests.errors import ContestHasBegun, PackageRefused
 from contests.models import Activity, Assignment, Round, VersionOrigin
 from contests.models.problems import add_answers
-from contests.pools.routing import assign, configure, pin
+from contests.pools.routing import assign, pin
 from contests.problems import hidden_output
+from contests.problems.letters import letter_at, make_room
+from contests.problems.namesakes import from_file
 from contests.problems.own_types import is_own_type
 from contests.problems.sharing import free_slug, unshare
 from contests.problems.statements import oversized
 from contests.problems.statements.sources import undecodable
 from contests.problems.stored_findings import records_of
-from contests.problems.twins import keep_hiding
-from contests.standings.points import SCALED, asks_to_scale
 from contests.visibility.access import has_started
-from judging.errors import NotFound
 from judging.files import problem_versions, store
 from judging.files.blobs import has_content
-from judging.json_documents import read_object
-from judging.models import JudgeImage, Lane, Problem, ProblemVersion, StoredFile, Submission, present_version, present_versions
-from judging.notify.announce import announce
-from judging.notify.events import Everyone
-from judging.senders import after_senders
+from judging.models import JudgeImage, Problem, ProblemVersion, StoredFile, present_version
 from judging.text import cut, storable
 from judging.transactions import one_transaction, other_cause
 from runners.agent.errors import Invalid
-from runners.agent.packages.fact_records import Limits, PackageFacts
+from runners.agent.packages.fact_records import PackageFacts
 from runners.agent.packages.zip_reader import is_archive
 from runners.agent.rules.sizes import PACKAGE_VARIABLE, max_package_bytes, megabytes
 
@@ -57,8 +49,6 @@ MOST_FAULTS = 5
 TITLE_LENGTH = 200
 EPOCH = (1980, 1, 1, 0, 0, 0)
 PLAIN_FILE = 0o100644 << 16
-GENERIC_NAME = re.compile(r"(?i)(?:autograder|archive|src|source|python|tests?)(?: \(\d+\))?")
-"""Unit tests of different exercises come under such a name."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -290,11 +280,6 @@ def refusal(found: Sequence[str]) -> PackageRefused:
     return PackageRefused("; ".join(fault.removesuffix(".") for fault in found[:MOST_FAULTS]) + "." + more)
 
 
-def identity(name: str) -> str:
-    """Return what names a problem in the name of its folder or ZIP. Polygon adds a revision: ferry-7$linux.zip."""
-    return re.sub(r"(-[0-9]+\$(linux|windows))?(\.zip)?$", "", name.casefold())
-
-
 def namesake(contest: Activity, package: Package, kept: StoredFile) -> Assignment | None:
     """Return the problem that a drop of this package replaces."""
     if not is_own_type(package.problem_type):
@@ -302,20 +287,6 @@ def namesake(contest: Activity, package: Package, kept: StoredFile) -> Assignmen
     # Several such problems can share one file, and differ in their configuration.
     of_type = Assignment.objects.filter(round__activity=contest, problem__problem_type=package.problem_type)
     return of_type.filter(problem__title=package.title).first()
-
-
-def from_file(contest: Activity, name: str) -> Assignment | None:
-    """Return the problem of this contest whose newest package came from a file of this name."""
-    # An import asks once for each problem, so only the names are read of the others.
-    names = ProblemVersion.objects.filter(problem__assignments__round__activity=contest, package__isnull=False)
-    namesakes = [problem for problem, stored in names.values_list("problem", "package__name") if identity(stored) == identity(name)]
-    tasks = Assignment.objects.filter(round__activity=contest, problem__in=namesakes).select_related("problem")
-    versions = present_versions(tasks)
-    for task in tasks:
-        package = versions[task.id].package if task.id in versions else None
-        if package is not None and identity(package.name) == identity(name):
-            return task
-    return None
 
 
 def add_new(contest: Activity, package: Package, kept: StoredFile, part: Round | None) -> Assignment:
@@ -327,23 +298,13 @@ def add_new(contest: Activity, package: Package, kept: StoredFile, part: Round |
     free = next(letter for letter in map(letter_at, range(place, place + len(taken) + 1)) if letter not in taken)
     keeps_letter = package.letter and package.letter.upper() not in map(str.upper, taken)
     letter = package.letter if keeps_letter else free
-    task = assign(part, problem, slug=letter, position=_make_room(part, letter if keeps_letter else ""))
+    task = assign(part, problem, slug=letter, position=make_room(part, letter if keeps_letter else ""))
     add_answers(task, package.answers)
     hidden_output.guard(task)
     if package.color:
         task.color = package.color
         task.save(update_fields=["color"])
     return task
-
-
-def _make_room(part: Round, letter: str) -> int:
-    """Return the position for a new problem: a single letter comes before later ones, any other label last."""
-    positions = dict(part.assignments.values_list("slug", "position"))
-    later = [position for slug, position in positions.items() if len(slug) == len(letter) == 1 and slug > letter]
-    if not later:
-        return max(positions.values(), default=0) + 1
-    part.assignments.filter(position__gte=min(later)).update(position=F("position") + 1)
-    return min(later)
 
 
 def _own_problem(contest: Activity, package: Package, kept: StoredFile) -> Problem:
@@ -382,109 +343,3 @@ def packed(folder: Path) -> bytes:
             entry.create_system = 3
             archive.writestr(entry, path.read_bytes())
     return content.getvalue()
-
-
-def letter_at(place: int) -> str:
-    """Return the letter of a place: A to Z, then AA, AB, …"""
-    return (letter_at(place // 26 - 1) if place >= 26 else "") + chr(ord("A") + place % 26)
-
-
-def with_letter(contest: Activity, letter: str, *, but: UUID) -> Assignment | None:
-    """Return the problem of the contest, in whichever part, that has this letter. `but` is left out."""
-    found = Assignment.objects.filter(round__activity=contest, slug__iexact=letter).exclude(id=but)
-    return found.select_related("problem").first()
-
-
-def order(contest: Activity, tasks: Sequence[UUID]) -> None:
-    """Put the problems in this order and give them the letters A, B, C, … in it. Raises ContestHasBegun, NotFound."""
-    with one_transaction():
-        Activity.objects.select_for_update(no_key=True).get(id=contest.id)
-        _must_not_have_begun(contest)
-        mine = Assignment.objects.filter(round__activity=contest)
-        if set(tasks) != set(mine.values_list("id", flat=True)):
-            raise NotFound
-        # Letters are unique at every moment, so all of them make room first.
-        mine.update(slug=Concat(Value("-"), F("slug")))
-        for place, task in enumerate(tasks):
-            mine.filter(id=task).update(slug=letter_at(place), position=place + 1)
-        after_senders(Lane.objects.filter(assignment__in=mine), lambda: _must_not_have_begun(contest))
-
-
-def time_limit(task: Assignment) -> float | None:
-    """Return the time limit in seconds that the contest lays over the package's own; None if it does not."""
-    time_ms = Limits().under(read_object(task.lane.config)).time_ms
-    return time_ms / 1000 if time_ms else None
-
-
-def with_time_limit(stored: str, seconds: float | None) -> str:
-    """Return a configuration with this time limit, or without any."""
-    config = read_object(stored)
-    old = config.get("limits")
-    limits = {name: value for name, value in (old if isinstance(old, dict) else {}).items() if name != "timeMs"}
-    if seconds:
-        limits["timeMs"] = round(seconds * 1000)
-    config = {name: value for name, value in config.items() if name != "limits"} | ({"limits": limits} if limits else {})
-    return json.dumps(config, separators=(",", ":")) if config else ""
-
-
-def set_time_limit(task: Assignment, seconds: float | None) -> None:
-    """Lay a time limit over the package's own, in this contest alone."""
-    task.lane.config = with_time_limit(task.lane.config, seconds)
-    configure(task, config=task.lane.config)
-    # Submissions may have waited for a limit.
-    announce(Everyone())
-
-
-def adjust(task: Assignment, said: Mapping[str, Any]) -> None:
-    """Change the letter, the balloon, the points, the number of tries and the time limit of a problem."""
-    with one_transaction():
-        Assignment.objects.filter(id=task.id).update(
-            slug=said["letter"], color=said["color"].upper(), points=said["points"], submission_limit=said["tries"]
-        )
-        # Writing the limit locks the lane, which a submission may need.
-        if (float(said["seconds"]) if said["seconds"] else None) != time_limit(task):
-            set_time_limit(task, said["seconds"])
-        if "is_scaled" in said:
-            set_scaling(task, is_scaled=said["is_scaled"])
-
-
-def set_scaling(task: Assignment, *, is_scaled: bool) -> None:
-    config = read_object(task.lane.config)
-    if is_scaled != asks_to_scale(config):
-        configure(task, config=json.dumps(config | {SCALED: is_scaled}, separators=(",", ":")))
-
-
-def remove(task: Assignment) -> None:
-    """Take a problem out of its contest. It stays in the library. Raises ProblemInUse."""
-    lanes = Lane.objects.filter(id=task.lane_id)
-
-    def require_unused() -> None:
-        if Submission.objects.filter(lane=task.lane_id).exclude(author=None).exists():
-            raise ProblemInUse
-
-    def remove_lane() -> None:
-        require_unused()
-        # The ledger keeps what the jury has tried, and so its lane stays.
-        _delete(lanes.filter(submissions=None))
-
-    with one_transaction():
-        # This waits for a team's first run, which adds a row that must go with the problem.
-        list(Assignment.objects.select_for_update().filter(id=task.id))
-        require_unused()
-        if task.grades.exists():
-            raise ProblemInUse("This problem has grades by hand. Take them back on Progress first.")
-        keep_hiding(task.round.activity_id)
-        _delete(task)
-        after_senders(lanes, remove_lane)
-
-
-def _delete(rows: Assignment | QuerySet[Lane]) -> None:
-    try:
-        rows.delete()
-    except ProtectedError as error:
-        raise ProblemInUse from error
-
-
-def _must_not_have_begun(contest: Activity) -> None:
-    if has_started(contest, at=database_now()) and contest.submissions.exclude(team=None).exists():
-        raise ContestHasBegun

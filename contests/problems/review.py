@@ -10,9 +10,9 @@ from django.db.models.functions import Cast
 
 from contests.models import Assignment, StatementPdf, VersionOrigin
 from contests.models.problems import CONVERSION_REVISION, CheckedWarnings, add_answers
+from contests.problems.contest_settings import time_limit
 from contests.problems.guesses import Guesses, may_stand_in
 from contests.problems.mistakes import mistakes_in
-from contests.problems.packages import time_limit
 from contests.problems.statements import Statement, statement_of
 from contests.problems.stored_findings import stored_findings
 from contests.standings.compute import POINTS, Scoring

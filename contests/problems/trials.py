@@ -11,8 +11,8 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from config.shared.database import Clock
 from contests.models import Assignment, options_of
 from contests.pools.routing import with_factors
+from contests.problems.contest_settings import with_time_limit
 from contests.problems.evidence import MEASURING, SYSTEM, Evidence, can_be_tried, evidence_of, has_checker, pythons_of
-from contests.problems.packages import with_time_limit
 from contests.problems.statements import Statement, statement_of
 from contests.tasks import Queue, task
 from contests.visibility.access import ended_now

@@ -15,7 +15,7 @@ from django.test import Client
 from contests.changes.path import make_change
 from contests.models import Activity, Assignment, Participant
 from contests.pools.routing import assign
-from contests.problems import packages
+from contests.problems import removal
 from contests.schedule import store
 from contests.schedule.contest_changes import EndNow, SetTimes
 from contests.submissions.submit import submit
@@ -78,7 +78,7 @@ def senders(address: str, size: Size) -> Iterator[Figure]:
         submit(*next(sending), files=(), props="", key=None)
 
     def remove() -> None:
-        packages.remove(assign(problems[0].round, problems[0].problem, slug=f"X{next(numbers)}"))
+        removal.remove(assign(problems[0].round, problems[0].problem, slug=f"X{next(numbers)}"))
 
     def extend() -> None:
         row = Activity.objects.get(id=contest.id)

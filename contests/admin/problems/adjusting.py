@@ -18,9 +18,10 @@ from config.shared.database import database_now
 from contests.admin.problems.rows import rows_of
 from contests.models import HEX, Assignment, Round
 from contests.models.options import has_balloons
+from contests.problems.contest_settings import time_limit
+from contests.problems.letters import with_letter
 from contests.problems.limits import limits_of
 from contests.problems.own_types import is_own_type
-from contests.problems.packages import time_limit, with_letter
 from contests.problems.statements import statement_of
 from contests.problems.trials import USUAL_SECONDS
 from contests.scoreboard.board import COLORS, POINTS, assignments_of

@@ -30,8 +30,7 @@ from contests.admin.shared.page import sight_of
 from contests.admin.shared.with_jury_page import JuryPageMixin
 from contests.models import Assignment
 from contests.pools import routing
-from contests.problems import hidden_output, trials
-from contests.problems import packages as problem_packages
+from contests.problems import contest_settings, hidden_output, removal, trials
 from contests.problems.hold_alerts import WAIVE
 from contests.problems.holds import answer, waive_trial
 from contests.problems.limits import limits_of
@@ -155,7 +154,7 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
         form_class=AdjustProblemForm,
     )
     def adjust(self, request: HttpRequest, assignment: Assignment, form: AdjustProblemForm) -> str:
-        problem_packages.adjust(assignment, form.cleaned_data)
+        contest_settings.adjust(assignment, form.cleaned_data)
         if "seconds" in form.changed_data:
             _try_new_limit(request, assignment)
         return f"Problem {form.cleaned_data['letter']} was changed."
@@ -216,7 +215,7 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
     def set_limit(self, request: HttpRequest, assignment: Assignment, form: FirstLimitForm) -> str:
         seconds = float(form.cleaned_data["seconds"])
         with one_transaction():
-            problem_packages.set_time_limit(assignment, seconds)
+            contest_settings.set_time_limit(assignment, seconds)
         _try_new_limit(request, assignment)
         return f"Problem {assignment.slug} has a time limit of {seconds:g} s."
 
@@ -294,7 +293,7 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
         redirect_to="changelist",
     )
     def remove(self, request: HttpRequest, assignment: Assignment, form: ReasonForm) -> str:
-        problem_packages.remove(assignment)
+        removal.remove(assignment)
         return f"Problem {assignment.slug}, {assignment.problem.title}, was removed from the contest."
 
 

@@ -13,7 +13,7 @@ from config.shared.confirmation import digest_of
 from contests.models import Activity, Assignment
 from contests.models.problems import EarlierWorth
 from contests.notices import WARNING, Button, Notice
-from contests.problems.packages import set_scaling
+from contests.problems.contest_settings import set_scaling
 from contests.scoreboard.unfitting import leave_alone, unfitting_in
 from contests.standings.points import format_points
 

@@ -19,8 +19,7 @@ from contests.admin.problems.rows import Row, incoming_of, rows_of, unused_point
 from contests.admin.shared.page import contest_page, note, shown
 from contests.models import Round
 from contests.models.options import is_class
-from contests.problems import packages as problem_packages
-from contests.problems import trials
+from contests.problems import contest_settings, letters, trials
 from contests.problems.evidence import can_be_tried
 from contests.problems.holds import answer
 from contests.problems.review import is_checked
@@ -98,7 +97,7 @@ def order(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Put the problems in another order; their letters follow."""
     require(request, ORDER)
     try:
-        problem_packages.order(viewer.contest, [UUID(task) for task in request.POST.getlist("task")])
+        letters.order(viewer.contest, [UUID(task) for task in request.POST.getlist("task")])
     except ValueError as error:
         raise BadRequest("This is no problem.") from error
     except Refusal as refusal:
@@ -144,7 +143,7 @@ def accept_limits(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         seen = request.POST.get(str(row.task.id))
         if seen and row.needs_limit and row.chart.proposal.seconds and seen == f"{row.chart.proposal.seconds:g}":
             with one_transaction():
-                problem_packages.set_time_limit(row.task, row.chart.proposal.seconds)
+                contest_settings.set_time_limit(row.task, row.chart.proposal.seconds)
             note(request, viewer.contest, f"Time limit of problem {row.task.slug}: {seen} s, as proposed")
             if can_be_tried(row.statement) and request.user.has_perm(TRY):
                 _begin(request, row, trials.begin, complaints)

@@ -24,7 +24,8 @@ from contests.models import Activity, Assignment, ContestOptions, Participant, P
 from contests.models.external_ids import problem_ids
 from contests.models.options import options_for_newcomers
 from contests.pools.routing import configure
-from contests.problems.packages import TITLE_LENGTH, letter_at
+from contests.problems.letters import letter_at
+from contests.problems.packages import TITLE_LENGTH
 from contests.schedule.contest_changes import FollowTimes
 from contests.schedule.prepare import free_slug
 from contests.schedule.store import create_contest, lock_contest

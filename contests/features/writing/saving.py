@@ -14,7 +14,7 @@ from contests.features.writing.opening import OpenedProblem, can_edit, open_prob
 from contests.features.writing.package_writer import unpack_whole, write_changes, write_pictures
 from contests.importing.problems.folders import digest_of_files, digests, pack
 from contests.models import Activity, Assignment, Round, VersionOrigin
-from contests.problems import packages
+from contests.problems import contest_settings, namesakes, packages
 from contests.problems.guesses import GUESSED_SOLUTION
 from contests.problems.model_solutions import is_model
 from contests.problems.packages import adding_transaction
@@ -72,7 +72,7 @@ def _free_name(contest: Activity, title: str) -> str:
     """A dropped ZIP replaces the problem of its name, so no two problems of a contest may share one."""
     stem = slugify(title)[:SLUG_LENGTH] or "problem"
     names = (f"{stem}-{number}.zip" if number > 1 else f"{stem}.zip" for number in count(1))
-    return next(name for name in names if packages.from_file(contest, name) is None)
+    return next(name for name in names if namesakes.from_file(contest, name) is None)
 
 
 def shown_content(assignment: Assignment, opened: OpenedProblem) -> WrittenProblem:
@@ -80,7 +80,7 @@ def shown_content(assignment: Assignment, opened: OpenedProblem) -> WrittenProbl
     content = replace(opened.content, title=assignment.problem.title)
     if content.time_limit is None:
         return content
-    return replace(content, time_limit=packages.time_limit(assignment) or content.time_limit)
+    return replace(content, time_limit=contest_settings.time_limit(assignment) or content.time_limit)
 
 
 def save_edit(draft: Draft, edit: Edit, *, confirmed: str | None = None) -> SavedEdit:
@@ -124,7 +124,7 @@ def save_edit(draft: Draft, edit: Edit, *, confirmed: str | None = None) -> Save
                     has_new_model=has_new_model,
                 )
             if has_new_limit:
-                packages.set_time_limit(assignment, None)
+                contest_settings.set_time_limit(assignment, None)
 
     try:
         make_change([draft.contest.id], write, confirmed=confirmed)

@@ -18,7 +18,7 @@ from contests.importing.problems.summaries import Summary, summary_of
 from contests.importing.problems.unpacking import Source, Usage
 from contests.models import Activity, Assignment, Drop, DropPurpose, Round
 from contests.models.external_ids import keep_problem_id
-from contests.problems import hidden_output, packages
+from contests.problems import contest_settings, hidden_output, packages
 from contests.problems.measured_limits import give_way_to_package
 from contests.tasks import limited
 from contests.visibility.access import has_started
@@ -199,7 +199,7 @@ def typed_work_lost(problem: Assignment, prepared: PreparedPackage) -> str:
     name = f"{problem.slug} {problem.problem.title}"
     if packages.is_typed(present_version(problem)) and not packages.is_unchanged(problem, prepared.package, prepared.file):
         return f"Problem {name} was written or edited on this site. This file replaces its text and tests."
-    seconds, time_ms = packages.time_limit(problem), prepared.limits.get("timeMs")
+    seconds, time_ms = contest_settings.time_limit(problem), prepared.limits.get("timeMs")
     if seconds and time_ms and round(seconds * 1000) != time_ms:
         return f"Problem {name} has a time limit of {seconds:g} s here. The list in this file replaces it by {time_ms / 1000:g} s."
     return ""

@@ -23,7 +23,7 @@ from contests.importing.problems.own_tests import describes_tests
 from contests.importing.problems.places import Place, Workspace, by_name
 from contests.importing.problems.splitting import Part, foreign_folders, split
 from contests.importing.problems.unpacking import is_ignored, target_within
-from contests.problems.packages import identity
+from contests.problems.namesakes import identity
 from runners.agent.packages.tar_reader import is_tar_name, without_ending
 from runners.agent.rules.findings import listed
 

@@ -7,8 +7,8 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from contests.models import Assignment
+from contests.problems.contest_settings import time_limit
 from contests.problems.evidence import MEASURING
-from contests.problems.packages import time_limit
 from contests.visibility.access import Role
 from judging import queue
 from judging.models import Job, Verification, VerificationState

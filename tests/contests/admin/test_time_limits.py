@@ -11,7 +11,7 @@ from contests.admin.problems.rows import rows_of
 from contests.admin.problems.time_chart import MEASURED_LIMIT
 from contests.models import Activity, Assignment
 from contests.pools.routing import assign
-from contests.problems.packages import set_time_limit
+from contests.problems.contest_settings import set_time_limit
 from contests.scoreboard.board import assignments_of
 from judging import queue, verification
 from judging.models import Job, Verification

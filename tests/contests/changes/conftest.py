@@ -3,7 +3,7 @@ import io
 import pytest
 
 from contests.models import Assignment
-from contests.problems import packages
+from contests.problems import packages, removal
 from contests.visibility.access import Role
 from tests.contests.changes.scene import echo_package
 from tests.support.scenes.classes import as_class
@@ -12,7 +12,7 @@ from tests.support.scenes.classes import as_class
 @pytest.fixture
 def lesson(cup):
     """A class that has begun, with the pupils Otters and Ravens. Its problem A gives 100 points, and has two secret tests."""
-    packages.remove(Assignment.objects.get())
+    removal.remove(Assignment.objects.get())
     packages.add(cup.activity, io.BytesIO(echo_package()), name="echo.zip")
     return as_class(cup)
 

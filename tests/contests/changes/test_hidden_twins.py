@@ -14,7 +14,7 @@ from contests.features.clarifications import questions as clarifications
 from contests.features.practice.copies import enter
 from contests.models import Activity, AllowedTwin, Assignment, Colleague, ContestOptions, Participant, Round, WindowLength
 from contests.pools.routing import assign
-from contests.problems import packages, sharing
+from contests.problems import packages, removal, sharing
 from contests.schedule import prepare
 from contests.schedule.store import start_window
 from contests.submissions.erase import remove_team
@@ -202,7 +202,7 @@ def test_a_second_secret_hides_what_the_first_was_still_hiding(lesson, order, is
     steps = {
         "resit": lambda: exam_of(lesson, slug="resit"),
         "start": lambda: change(exam, opens_at=database_now() - HOUR),
-        "remove": lambda: packages.remove(secret),
+        "remove": lambda: removal.remove(secret),
         "dismiss": lambda: remove_team(exam.participants.get()),
         "delete": lambda: prepare.remove(exam.id),
         "allow": lambda: AllowedTwin.objects.create(secret=secret, activity=lesson.activity, allowed_at=database_now()),

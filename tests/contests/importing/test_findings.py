@@ -18,9 +18,9 @@ from contests.importing.problems.preparing import _add_time_limit
 from contests.models import Activity, Assignment, VersionOrigin
 from contests.models.problems import CheckedWarnings
 from contests.problems import review
+from contests.problems.contest_settings import set_time_limit
 from contests.problems.measured_limits import set_measured_limits
 from contests.problems.naming_tests import in_order, with_numbered_tests
-from contests.problems.packages import set_time_limit
 from contests.schedule.kinds import KINDS
 from judging import queue
 from judging.models import ProblemVersion, VerificationItem

@@ -15,7 +15,7 @@ from contests.importing.copying import copy_problems
 from contests.importing.generating.building import build_version
 from contests.models import Activity, Assignment
 from contests.pools import routing
-from contests.problems import packages
+from contests.problems import packages, removal
 from judging import queue, rejudging
 from judging.errors import LeaseStale
 from judging.files import open_file
@@ -236,7 +236,7 @@ def test_a_package_that_came_meanwhile_stays_and_judges_what_waited(client, cont
 def test_the_job_of_a_removed_problem_is_cancelled_and_sent_again_if_it_returns(problem):
     job = factories.claimed(capable())
 
-    packages.remove(problem)
+    removal.remove(problem)
     queue.sweep()
     assert Job.objects.get(id=job.row.id).state == "cancelled"
 

@@ -9,7 +9,7 @@ from django.db import DatabaseError, transaction
 from contests.importing.copying import copy_assignment
 from contests.models import Assignment, ContestOptions
 from contests.problems import trials
-from contests.problems.packages import set_time_limit
+from contests.problems.contest_settings import set_time_limit
 from contests.visibility.access import Role
 from judging import queue
 from judging.models import Result, Submission, Thread, Verification, VerificationItem

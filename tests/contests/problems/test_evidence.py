@@ -13,8 +13,8 @@ from contests.importing.copying import copy_problems
 from contests.models import Assignment, ContestOptions
 from contests.pools.routing import retag_activity
 from contests.problems import holds, trials
+from contests.problems.contest_settings import set_time_limit
 from contests.problems.doubts import ProblemState, review_of
-from contests.problems.packages import set_time_limit
 from contests.situations.settled import Cause, settlement_of
 from contests.submissions.erase import reset_rehearsal
 from judging import queue

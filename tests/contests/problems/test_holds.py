@@ -14,7 +14,7 @@ from contests import publishing
 from contests.importing.copying import copy_problems
 from contests.models import Activity, Assignment, ContestOptions
 from contests.problems import holds
-from contests.problems.packages import set_time_limit
+from contests.problems.contest_settings import set_time_limit
 from contests.problems.statements import statement_of
 from contests.situations.settled import Cause, settlement_of
 from judging import queue

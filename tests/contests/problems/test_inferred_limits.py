@@ -3,7 +3,7 @@
 import pytest
 
 from contests.models import Assignment
-from contests.problems.packages import time_limit
+from contests.problems.contest_settings import time_limit
 from judging import queue
 from tests import factories
 from tests.support.jobs.queue import BROKEN

@@ -11,7 +11,7 @@ from django.core.management import call_command
 from django.urls import reverse
 
 from contests.models import Activity, Assignment, ContestOptions
-from contests.problems import hidden_output, packages
+from contests.problems import hidden_output, removal
 from contests.schedule import prepare
 from contests.visibility.access import Feedback
 from judging.models import Problem, Submission, SubmissionFile
@@ -140,7 +140,7 @@ def test_what_only_the_jury_has_tried_can_be_removed(course, whole):
     assert [file["fileName"] for file in course.judge()["files"]] == ["a.py", "b.txt"]
 
     if not whole:
-        packages.remove(Assignment.objects.get())
+        removal.remove(Assignment.objects.get())
         call_command("audit")
     prepare.remove(course.contest.id)
 

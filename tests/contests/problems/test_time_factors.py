@@ -14,9 +14,9 @@ from contests.importing.copying import copy_problems
 from contests.models import Activity, Assignment
 from contests.pools.routing import assign, set_time_factors
 from contests.problems import trials
+from contests.problems.contest_settings import set_time_limit
 from contests.problems.doubts import review_of
 from contests.problems.outdated import awaiting_rejudge
-from contests.problems.packages import set_time_limit
 from contests.problems.statements import statement_of
 from contests.problems.time_factors import factors_in_effect, other_limits, read_factors, written
 from contests.schedule import practice

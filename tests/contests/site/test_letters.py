@@ -4,7 +4,7 @@ import pytest
 
 from contests.models import Assignment, Clarification, ContestSubmission
 from contests.models.runs import Run
-from contests.problems import packages
+from contests.problems import contest_settings
 from judging.models import RejudgingItem
 from tests import factories
 from tests.support.pages.dialogs import filled
@@ -105,6 +105,6 @@ def test_an_open_page_is_told_of_a_new_time_limit(lesson):
     before = marks()
     assert marks() == before
 
-    packages.set_time_limit(lesson.problem, 3)
+    contest_settings.set_time_limit(lesson.problem, 3)
 
     assert set(marks()).isdisjoint(before)

@@ -8,7 +8,7 @@ from django.urls import reverse
 
 from config.shared.database import Clock
 from contests.models import Assignment, ChangedLane
-from contests.problems.packages import set_time_limit
+from contests.problems.contest_settings import set_time_limit
 from contests.visibility.access import Role
 from judging import queue
 from judging.models import Problem, Rejudging

@@ -5,7 +5,7 @@ import io
 import pytest
 
 from contests.models import Assignment, ContestOptions
-from contests.problems import packages
+from contests.problems import packages, removal
 from tests.contests.changes.scene import SETTINGS, echo_package, judged, points_of, problem
 from tests.support.pages.browser import PHONE
 from tests.support.scenes.classes import as_class
@@ -15,7 +15,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pyte
 
 
 def test_a_dialog_and_a_page_ask_and_keep_what_was_typed_or_chosen(cup, visit, log_in, shoot):
-    packages.remove(Assignment.objects.get())
+    removal.remove(Assignment.objects.get())
     packages.add(as_class(cup).activity, io.BytesIO(echo_package()), name="echo.zip")
     ContestOptions.objects.update(feedback="exam")
     judged(cup, cup.otters)

@@ -35,7 +35,7 @@ from contests.models import (
 )
 from contests.models.comments import LineComment
 from contests.pools.routing import assign
-from contests.problems import packages
+from contests.problems import packages, removal
 from contests.scoreboard.board import board_of
 from contests.situations.setup import read_setup
 from contests.situations.situation import State
@@ -125,7 +125,7 @@ class Operating:
 @pytest.fixture
 def exam(cup):
     """An exam that runs, with points, a pupil who has extra time, and a part that has not begun."""
-    packages.remove(Assignment.objects.get())
+    removal.remove(Assignment.objects.get())
     packages.add(cup.activity, io.BytesIO(echo_package()), name="echo.zip")
     Activity.objects.update(scoring="best", closes_at=database_now() + 9 * HOUR, printing=True)
     ContestOptions.objects.create(activity=cup.activity, feedback="exam")

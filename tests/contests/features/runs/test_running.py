@@ -19,7 +19,7 @@ from contests.models import Activity, ContestOptions, Disqualification
 from contests.models.runs import Run, RunLane
 from contests.pools.priority import prioritise_contest
 from contests.pools.routing import configure, pin, retag_activity
-from contests.problems import packages
+from contests.problems import removal
 from contests.schedule import prepare
 from contests.schedule.store import start_window
 from contests.submissions.erase import erase_participant, reset_rehearsal
@@ -365,7 +365,7 @@ def test_pruning_removes_old_output_and_runs_keep_no_problem_or_contest_alive(le
     lesson.add(SUM)
     address = lesson.start()
     lesson.start(problem="B", by=logged_in(lesson.bob.user))
-    packages.remove(lesson.problem)
+    removal.remove(lesson.problem)
     queue.sweep()
     assert lesson.read(address).status_code == 404
     prepare.remove(lesson.contest.id)

@@ -9,7 +9,7 @@ from contests.features.practice import copies
 from contests.features.webhooks import managing
 from contests.features.webhooks.scores import note_scores
 from contests.models import Activity, Assignment, ContestOptions
-from contests.problems import packages
+from contests.problems import removal
 from contests.scoreboard import outside_time
 from contests.scoreboard.changes import Changes
 from contests.submissions import rulings
@@ -184,7 +184,7 @@ def test_a_removed_problem_takes_its_scores_along(cup, receiver, jury):
     rulings.disqualify(cup.ravens.id, **JURY)
     assert types(receiver) == ["score.set"]
 
-    packages.remove(Assignment.objects.get())
+    removal.remove(Assignment.objects.get())
 
     assert types(receiver) == ["score.removed"]
 

@@ -11,7 +11,7 @@ from PIL import Image
 from contests.features.writing.drafts import forget_ended_drafts
 from contests.models import Assignment
 from contests.models.writing import ProblemDraft
-from contests.problems import packages
+from contests.problems import contest_settings
 from judging.files import open_file
 from judging.models import present_version
 from tests import factories
@@ -159,7 +159,7 @@ def test_replace_zip_asks_before_it_replaces_a_written_problem(client):
 def test_a_list_of_problems_asks_before_it_replaces_a_time_limit(client, contest):
     folder = under("echo", ECHO) | {"problems.yaml": "- {id: echo, label: A, time_limit: 1}\n"}
     dropped(client, contest, folder, "week.zip")
-    packages.set_time_limit(Assignment.objects.get(), 3)
+    contest_settings.set_time_limit(Assignment.objects.get(), 3)
 
     assert "has a time limit of 3 s here" in words(dropped(client, contest, folder, "week.zip"))
-    assert packages.time_limit(Assignment.objects.get()) == 3
+    assert contest_settings.time_limit(Assignment.objects.get()) == 3

@@ -15,7 +15,7 @@ from PIL import Image
 from contests.models import Assignment
 from contests.models.writing import ProblemDraft
 from contests.pools import routing
-from contests.problems import packages
+from contests.problems import contest_settings
 from contests.problems.starter_code import starter_code
 from contests.problems.statements import statement_of
 from contests.schedule.kinds import KINDS
@@ -426,12 +426,12 @@ def test_a_class_gives_a_plain_folder_a_limit_and_the_form_changes_it_with_the_t
     KINDS["class"].create_options(contest)
     drop_from_page(client, contest, {"sum.zip": archive(PLAIN)})
     run_tasks()
-    assert packages.time_limit(Assignment.objects.get()) == 2
+    assert contest_settings.time_limit(Assignment.objects.get()) == 2
 
     Form(client, EDIT).fill(text="A typo less.").save()
-    assert (packages.time_limit(Assignment.objects.get()), version().facts.time_limit_ms) == (2, None)
+    assert (contest_settings.time_limit(Assignment.objects.get()), version().facts.time_limit_ms) == (2, None)
     Form(client, EDIT).fill(time_limit="0.5").row(3, input="5 5", output="10").save()
-    assert (packages.time_limit(Assignment.objects.get()), version().facts.time_limit_ms) == (None, 500)
+    assert (contest_settings.time_limit(Assignment.objects.get()), version().facts.time_limit_ms) == (None, 500)
     assert answers() == ["3\n", "4\n", "10\n"]
 
 
@@ -443,4 +443,4 @@ def test_a_class_s_usual_limit_gives_way_to_that_of_a_new_package(client, contes
     package = SimpleUploadedFile("sum.zip", archive(problem("Sum", "limits: {time_limit: 7}")))
     client.post(reverse("admin:contests_assignment_replace", args=[task.id]), {"package": package})
 
-    assert (packages.time_limit(Assignment.objects.get()), version().facts.time_limit_ms) == (None, 7000)
+    assert (contest_settings.time_limit(Assignment.objects.get()), version().facts.time_limit_ms) == (None, 7000)
