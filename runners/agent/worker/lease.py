@@ -28,6 +28,7 @@ class Keeper:
         self._until = time.monotonic() + claim.granted_s
         self._done = threading.Event()
         self._lost = threading.Event()
+        self.is_reporting = False
         self._thread = threading.Thread(target=self._keep, name=f"lease-{claim.job_id}", daemon=True)
 
     def __enter__(self) -> Self:
@@ -58,7 +59,9 @@ class Keeper:
             try:
                 self._granted_s = self._api.renew(self._claim, lease_s=self._lease_s)
             except (LeaseLost, NotEnrolled, Revoked) as error:
-                log.info("lease of job %s lost: %s", self._claim.job_id, error)
+                # An accepted report ends the lease too. Only the report's answer tells which it was.
+                if not self.is_reporting:
+                    log.info("lease of job %s lost: %s", self._claim.job_id, error)
                 self._lost.set()
                 return
             except AgentError as error:

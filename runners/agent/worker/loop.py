@@ -252,6 +252,7 @@ class Worker:
             if finished.report.get("infrastructureFailure"):
                 finished = self._examined(claim, finished)
             self.phase = Phase.DELIVERING
+            keeper.is_reporting = True
             kind = self._kinds.by_type.get(claim.problem_type, JobKind)
             place = self._outbox.put(finished) if kind.is_spooled else None
             delivered = self._outbox.send(place, finished, self._courier(keeper))

@@ -17,7 +17,7 @@ from runners.agent.client import backoff, websocket
 from runners.agent.client.api import CLAIM_MARGIN_S
 from runners.agent.client.claim import Claim
 from runners.agent.client.finished import Finished
-from runners.agent.client.responses import Refused, Revoked, Unreachable
+from runners.agent.client.responses import LeaseLost, Refused, Revoked, Unreachable
 from runners.agent.errors import Interrupted, Unavailable
 from runners.agent.machine.troubles import HUNG
 from runners.agent.programs.cache import Cache
@@ -206,6 +206,20 @@ def test_a_renewal_that_fails_is_tried_again_in_time():
 
     assert (first, last) == (150, 150)
     assert second < third < 3
+
+
+@pytest.mark.parametrize("is_reporting", [False, True])
+def test_a_lease_that_the_report_may_have_ended_is_not_logged_as_lost(caplog, is_reporting):
+    api = Mock(renew_every_s=math.inf)
+    api.renew.side_effect = LeaseLost(403, "runner.lease.stale", "")
+    keeper = lease.Keeper(api, Claim("j", "t", 60, {}), lease_s=600)
+    keeper._done = Pauses(2)  # type: ignore[assignment]
+    keeper.is_reporting = is_reporting
+
+    with caplog.at_level("INFO"):
+        keeper._keep()
+
+    assert ("lease of job j lost" in caplog.text) is not is_reporting
 
 
 def test_an_absurdly_short_lease_is_not_renewed_without_a_pause():
