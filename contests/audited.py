@@ -15,9 +15,9 @@ from judging.rules.states import RecordType
 
 WHOLE = row_form("r")
 TABLES = (
-    Covered("activity", "contests_activity r", thread="r.id", key="r.id", form=WHOLE, label="r.title"),
+    Covered("activity", "contests_activity r", thread="r.id", key="r.id", form=WHOLE, label="r.title", noun="contest"),
     Covered("interruption", "contests_interruption r", thread="r.activity_id", key="r.id", form=WHOLE, label="r.reason"),
-    Covered("round", "contests_round r", thread="r.activity_id", key="r.id", form=WHOLE, label="r.title"),
+    Covered("round", "contests_round r", thread="r.activity_id", key="r.id", form=WHOLE, label="r.title", noun="part"),
     Covered("window_length", "contests_windowlength r", thread="r.activity_id", key="r.id", form=WHOLE),
     Covered("late_period", "contests_lateperiod r", thread="r.activity_id", key="r.id", form=WHOLE),
     Covered("own_judge", "contests_ownjudge r", thread="r.activity_id", key="r.id", form=WHOLE),
@@ -31,6 +31,7 @@ TABLES = (
         key="r.id",
         form=WHOLE,
         label="r.slug",
+        noun="problem",
     ),
     Covered(
         "participant",
@@ -39,6 +40,7 @@ TABLES = (
         key="r.id",
         form=row_form("r", digested=("affiliation", "name", "penalty_reason", "seat")),
         label="r.name",
+        noun="team",
     ),
     Covered(
         "disqualification",

@@ -18,7 +18,7 @@ from django.contrib.admin import AdminSite
 from django.contrib.admin.options import IS_POPUP_VAR
 from django.core.exceptions import BadRequest
 from django.core.paginator import Paginator
-from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
+from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect
 from django.template.response import TemplateResponse
 from django.urls import URLResolver, include, path, reverse
 from django.utils.csp import CSP, build_policy
@@ -78,7 +78,11 @@ class OperatorsSite(UnfoldAdminSite):
                 refusals = import_module("config.shared.pages.refusals")
                 if text := refusals.typed_in(request):
                     return refusals.unsent(request, text, back=_page_before(request), login="admin:login")
-            return guarded(request, *args, **kwargs)
+            response = guarded(request, *args, **kwargs)
+            # Django leads there from the page of a deleted row. A poll would show that other page.
+            if _fetches_part(request) and response.get("Location") == reverse("admin:index"):
+                raise Http404
+            return response
 
         return keeping_texts
 

@@ -15,6 +15,7 @@ USUAL_WORDS = with_capitals(
         "team": "team",
         "teams": "teams",
         "jury": "jury",
+        "organisers": "organisers",
         "contest": "contest",
         "contests": "contests",
         "part": "part",

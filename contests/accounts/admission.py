@@ -11,7 +11,9 @@ from uuid import UUID
 from django.contrib.auth.models import User
 from django.db.models import Max, QuerySet
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
+from config.shared.contests import contests
 from config.shared.database import database_now
 from contests.errors import AwaitsAdmission
 from contests.models import Activity, Admission, Assignment, Participant, UnlistedTeam, options_of
@@ -99,9 +101,11 @@ def require_admitted(team: Participant) -> None:
     """Raise AwaitsAdmission unless this team can start a window and use a limited try."""
     admission = UnlistedTeam.objects.filter(team=team).values_list("admission", flat=True).first()
     if admission == Admission.WAITING:
-        raise AwaitsAdmission(_("You are not on the list. The organisers must let you in before you start your time or use a limited try."))
+        words = gettext_noop("You are not on the list. The $organisers must let you in before you start your time or use a limited try.")
+        raise AwaitsAdmission(_(contests().worded(words, team.activity)))
     if admission == Admission.TURNED_AWAY:
-        raise AwaitsAdmission(_("The organisers have not let you in, so you cannot start your time or use a limited try."))
+        words = gettext_noop("The $organisers did not let you in, so you cannot start your time or use a limited try.")
+        raise AwaitsAdmission(_(contests().worded(words, team.activity)))
 
 
 def applicants_of(contest: Activity) -> list[Applicant]:

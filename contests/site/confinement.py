@@ -17,6 +17,7 @@ from django.db.models import F, Q, QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from config.shared.database import Clock, database_now
 from config.shared.limit import may, reaches
@@ -25,6 +26,7 @@ from config.shared.prepared import Parameter, prepared
 from contests.accounts.login_addresses import note_visit
 from contests.models import Activity, Computer, Participant, options_of
 from contests.models.options import confined_contests, is_in_networks
+from contests.site.wording import translated
 from contests.standings.timetable import Phase, Timetable
 from contests.submissions.submit import arrival
 from contests.visibility.lookups import HELPER, JURY, limit_of
@@ -73,6 +75,7 @@ class Confined(RefusalWithPage, code="contest.confined", status=HTTPStatus.FORBI
         computer = _computer_of(request)
         if options_of(self.contest).one_computer:
             context["computer"] = computer
+        context["contest"] = self.contest
         context["opens_once_allowed"] = is_get and isinstance(self, OtherComputer)
         response = render(request, "site/confined.html", context, status=self.status)
         if is_get and not self.asks:
@@ -132,7 +135,10 @@ def require_in_room(request: HttpRequest, team: Participant, account: Any) -> No
         return
     bound = team.computers.filter(is_bound=True).first()
     if bound is None:
-        text = _("You can use only one computer. Once you have confirmed it, only the organisers can move you to another.")
+        text = translated(
+            gettext_noop("You can use only one computer. Once you have confirmed it, only the $organisers can move you to another."),
+            contest,
+        )
         if _is_api(request):
             text += " Confirm it in its browser."
         raise ComputerUnconfirmed(text, contest=contest)
@@ -141,7 +147,9 @@ def require_in_room(request: HttpRequest, team: Participant, account: Any) -> No
     if _is_api(request) and bound.address == computer.address and not _is_shared(bound):
         _admit_client(request, contest)
         return
-    text = _("You have confirmed another computer or browser. Go back to it, or ask the organisers to allow this one.")
+    text = translated(
+        gettext_noop("You have confirmed another computer or browser. Go back to it, or ask the $organisers to allow this one."), contest
+    )
     refusal = OtherComputer(text, contest=contest)
     refusal.is_earlier = _is_earlier(request, team, computer)
     _note_refusal(request, team, computer)

@@ -15,6 +15,7 @@ CLASS_WORDS = {
     "team": "pupil",
     "teams": "pupils",
     "jury": "teacher",
+    "organisers": "teacher",
     "contest": "class",
     "contests": "classes",
     "part": "week",

@@ -11,14 +11,16 @@ from config.shared.admin import html
 from config.shared.admin.decorators import column
 from config.shared.admin.filters import MomentFilter, SeenSelectFilter
 from config.shared.admin.options import ReadOnlyAdmin
-from config.shared.admin.search import SUBMISSION_NUMBER, SearchByIdMixin
+from config.shared.admin.search import SUBMISSION_NUMBER, SearchByIdMixin, is_named
 from config.shared.database import Clock
 from judging.admin.actors import Actor, actors, actors_named, runner_in
+from judging.ledger.covered import names_of_rows
 from judging.ledger.reasons import readable_data
 from judging.markup import pieces
 from judging.models import Job, LeaseToken, LedgerRecord, Submission
 from judging.models.submissions import PRIVATE_WORK, is_private
-from judging.rules.states import OF_ROWS, OF_SUBMISSIONS
+from judging.rules.states import OF_ROWS, OF_SUBMISSIONS, RecordType
+from runners.models import Runner
 
 STILL_HELD, LOST = "held", "lost"
 ENDINGS = ("reported", "released", "expired", "requeued", "failed", "cancelled")
@@ -56,7 +58,7 @@ class LeaseTokenAdmin(SearchByIdMixin, ReadOnlyAdmin):
     # Ids begin with their time, and this order has an index.
     ordering = ["-job_id", "-fence"]
     search_fields = ("token",)
-    search_help_text = "A submission such as s12, a lease token or a job's id"
+    search_help_text = "A submission such as s12, a runner, a lease token or a job's id"
     id_name = "token"
     also_found_by = ("job",)
     submission_path = "job__submission"
@@ -65,6 +67,13 @@ class LeaseTokenAdmin(SearchByIdMixin, ReadOnlyAdmin):
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[LeaseToken]:
         return super().get_queryset(request).select_related("job__lane__problem", "job__submission", "runner").annotate(now=Clock())
+
+    def get_search_results(self, request: HttpRequest, queryset: QuerySet[Any], search_term: str) -> tuple[QuerySet[Any], bool]:
+        """Also find the leases of the runners with that name."""
+        found, _ = super().get_search_results(request, queryset, search_term)
+        term = search_term.strip()
+        runners = list(Runner.objects.filter(is_named(term)).values_list("id", flat=True)) if term else []
+        return (found | queryset.filter(runner__in=runners) if runners else found), False
 
     number = column("Lease", "queue/lease_cell")
     holder = column("Runner", pieces.runner_link)
@@ -100,11 +109,12 @@ class LedgerRecordAdmin(SearchByIdMixin, ReadOnlyAdmin):
     about = column("About", lambda row: row.subject or html.code(row.job))
 
     def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
-        """Name who made each record, and its job, submission, fleet or member."""
+        """Name who made each record, and its job, submission, row, fleet or member."""
         names = actors(word for row in objects for word in (row.actor, runner_in(row)))
         ids = {row.job for row in objects}
         jobs = Job.objects.filter(id__in=ids).select_related("submission", "lane__problem")
-        subjects = {job.id: pieces.job_link(job) for job in jobs}
+        subjects = names_of_rows([row.job for row in objects if row.type == RecordType.CHANGED])
+        subjects |= {job.id: pieces.job_link(job) for job in jobs}
         for submission in Submission.objects.filter(id__in=ids).exclude(is_private("lane")):
             subjects[submission.id] = html.link(submission, f"s{submission.number}")
         for row in objects:

@@ -23,7 +23,7 @@ from runners.models import BY_NAME, Pool, Runner, RunnerState
 
 MOST_ROWS = 20
 MOST_TILES, MOST_TILES_WHEN_FOLDED = 24, 6
-AS_COUNTED = ("state", "paused_at", "fault", "version", "is_heard", "granted", "members_answering", "now")
+AS_COUNTED = ("state", "paused_at", "fault", "version", "is_heard", "granted", "members_answering", "open_pools", "now")
 """A tile takes these from the read that its row counts. A second read could differ."""
 TONES = ("bad", "warn", "good", "off")
 

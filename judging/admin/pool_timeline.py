@@ -157,8 +157,10 @@ class _Line:
         if self.change is None:
             words = f"{operator}, on {self.first.object_repr}: {self.first.get_change_message()}"
         else:
-            names = sorted(self.change.names.values(), key=lambda name: (len(name), name))
-            runners = names[0] if len(names) == 1 else many(len(names), "runner")
+            # A reinstalled runner has had several keys under one name.
+            names = sorted(set(self.change.names.values()), key=lambda name: (len(name), name))
+            noun = "revoked key" if self.change.action == "forgot" else "runner"
+            runners = names[0] if len(names) == 1 else many(len(names), noun)
             words = f"{operator} {self.change.action} {runners}{self.change.rest}"
             if len(names) > 1:
                 detail = detail or listed(names)

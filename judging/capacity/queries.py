@@ -12,8 +12,24 @@ from typing import Any
 from uuid import UUID
 
 from django.conf import settings
+from django.contrib.postgres.fields import ArrayField
 from django.db import connection
-from django.db.models import BooleanField, Case, Count, Exists, F, Func, IntegerField, OuterRef, Q, QuerySet, Subquery, Value, When
+from django.db.models import (
+    BooleanField,
+    Case,
+    Count,
+    Exists,
+    F,
+    Func,
+    IntegerField,
+    OuterRef,
+    Q,
+    QuerySet,
+    Subquery,
+    TextField,
+    Value,
+    When,
+)
 from django.db.models.functions import Coalesce
 
 from config.shared.database import Clock, database_now
@@ -101,8 +117,11 @@ class Counts:
     now: datetime
 
 
+_OPEN_POOLS = "judge_open_pools(coalesce(nullif(%(expressions)s, '{}'), '{default}'))"
+
+
 def with_contact(runners: QuerySet[Runner]) -> QuerySet[Any]:
-    """Add to each runner the time, whether it `is_heard`, and the length of the lease that it holds.
+    """Add to each runner the time, whether it `is_heard`, its `open_pools`, and the length of the lease that it holds.
 
     A fleet gets the number of its members that answer.
     """
@@ -110,6 +129,7 @@ def with_contact(runners: QuerySet[Runner]) -> QuerySet[Any]:
     runners = runners.annotate(members_answering=Case(When(IS_FLEET, then=members), default=0))
     runners = runners.annotate(is_heard=_is_heard()).annotate(has_successor=_has_successor())
     held = Job.objects.filter(runner=OuterRef("id"), state=JobState.RUNNING).order_by("-granted")
+    runners = runners.annotate(open_pools=Func("tags", template=_OPEN_POOLS, output_field=ArrayField(TextField())))
     return runners.annotate(now=Clock(), granted=Subquery(held.values("granted")[:1]))
 
 

@@ -64,6 +64,8 @@ def _of_answering(runner: Any) -> State:
     detail = ""
     if runner.broken_languages:
         detail = f"Cannot judge {listed(map(language_title, runner.broken_languages))}."
+    if runner.granted is None and not runner.open_pools:
+        return State("pool paused", "warn", f"It gets no jobs until you resume {listed(sorted(runner.pools))}.")
     if runner.granted is None:
         return State("idle", "good", detail)
     return State("busy", "busy", detail)

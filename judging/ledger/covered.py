@@ -5,7 +5,7 @@ stands here and not in a function of the database, which the database's owner co
 """
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 from uuid import UUID
@@ -13,6 +13,8 @@ from uuid import UUID
 from django.db import connection
 
 from config.shared.database import prepared_cursor
+from judging.models import LedgerRecord
+from judging.rules.states import RecordType
 
 INSTANT = """to_char({} AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')"""
 DIGEST = "encode(sha256(convert_to({}, 'UTF8')), 'hex')"
@@ -23,6 +25,7 @@ class Covered:
     """The covered columns of one table. All but the name are SQL: where the rows are, and of a row its thread, key and form.
 
     `label` is what people call a row. `decides` says whether results are computed from the table.
+    `noun` is the pages' word for a row, if that is not the table's name.
     """
 
     name: str
@@ -32,6 +35,7 @@ class Covered:
     form: str
     label: str = "''"
     decides: bool = True
+    noun: str = ""
 
     @property
     def stream(self) -> str:
@@ -71,6 +75,19 @@ def label_of(name: str, key: object) -> str:
             cursor.execute(_LABEL_BY_LEDGER, [str(key)])
             row = cursor.fetchone()
     return str(row[0] or "") if row else ""
+
+
+def names_of_rows(keys: Collection[UUID]) -> dict[UUID, str]:
+    """Return what each of these changed rows is, and its title or letter when it was added."""
+    nouns = {table.name: table.noun for table in TABLES}
+    changes = LedgerRecord.objects.filter(job__in=keys, type=RecordType.CHANGED)
+    names = {}
+    for key, data in changes.order_by("job", "n").distinct("job").values_list("job", "data"):
+        noun = nouns.get(data["table"]) or data["table"].replace("_", " ")
+        row = data["now"] or data["was"] or {}
+        label = row.get("title") or row.get("slug") or row.get("number") or ""
+        names[key] = f"{noun} {label}".strip()
+    return names
 
 
 def columns_form(columns: Mapping[str, str]) -> str:

@@ -59,6 +59,7 @@ class RunnerNameMixin(RunnersLockMixin):
 class ApproveRunnerForm(ConfirmSummaryMixin, ConfirmPasswordMixin, RunnerNameMixin):
     """Ask if the operator compared the fingerprints. A key with an earlier runner's name can take that runner's place."""
 
+    lists_objects = True
     compared = forms.BooleanField(
         label="I have compared the fingerprint with the one that the runner shows",
         widget=UnfoldBooleanSwitchWidget,
@@ -261,28 +262,33 @@ class ForgetRunnerForm(RunnerNameMixin, NoteForm):
 class RetagRunnerForm(RetagMixin, RunnerNameMixin, NoteForm):
     """The pools of a runner or of several; with none at all it serves `default`."""
 
+    @property
+    def runners(self) -> list[Runner]:
+        """Return the chosen ones without the revoked keys, which the action skips."""
+        return [runner for runner in self.objects if runner.state != RunnerState.REVOKED]
+
     def get_summary(self) -> Iterable[object]:
         """Yield how many runners, what they hold, and how much of what waits they may take now."""
-        held = held_by(self.objects).count()
-        yield f"{many(len(self.objects), 'runner')}; {many(held, 'job')} being judged now, to be finished first."
-        if len(self.objects) > 1:
+        held = held_by(self.runners).count()
+        yield f"{many(len(self.runners), 'runner')}; {many(held, 'job')} being judged now, to be finished first."
+        if len(self.runners) > 1:
             by_pools = defaultdict(list)
-            for runner in self.objects:
+            for runner in self.runners:
                 by_pools[", ".join(sorted(runner.pools))].append(runner.name)
             for pools, names in by_pools.items():
                 yield f"Now in {pools}: {listed(names, most=MOST_NAMED)}."
-        if share := share_of_waiting(runner.id for runner in self.objects):
+        if share := share_of_waiting(runner.id for runner in self.runners):
             yield f"With their present pools they can take {share}."
 
     def get_current_pools(self) -> list[str]:
-        shared = set(self.get_pools_in_use()).intersection(*(runner.pools for runner in self.objects))
+        shared = set(self.get_pools_in_use()).intersection(*(runner.pools for runner in self.runners))
         return sorted(shared)
 
     def get_pools_in_use(self) -> list[str]:
-        return sorted({tag for runner in self.objects for tag in runner.pools})
+        return sorted({tag for runner in self.runners for tag in runner.pools})
 
     def get_refusal_of(self, obj: Runner) -> str:
         return FleetDecides().detail if obj.fleet_id else ""
 
     def retag(self, tags: list[str]) -> None:
-        retag_runners({runner.id: tags for runner in self.objects if not self.get_refusal_of(runner)})
+        retag_runners({runner.id: tags for runner in self.runners if not self.get_refusal_of(runner)})

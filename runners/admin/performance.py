@@ -59,8 +59,9 @@ def add_standing(runners: Sequence[Any]) -> None:
     for runner in runners:
         leases, failed, expired, seconds = records[runner.id]
         speed = None
-        if runner.speed_ms and least_ms:
-            speed = least_ms / runner.speed_ms
+        if runner.speed_ms and least_ms and runner.state != RunnerState.REVOKED:
+            # A runner that is away or pending can be faster than all connected ones.
+            speed = min(1, least_ms / runner.speed_ms)
         runner.standing = state_of(runner)
         runner.performance = Performance(leases, failed, expired, seconds, speed)
     if any(runner.granted is not None for runner in runners):

@@ -65,6 +65,13 @@ def _can_be_resumed(runner: Runner) -> bool:
     return runner.state == RunnerState.APPROVED and runner.paused_at is not None and not is_fleet_paused
 
 
+def _pools_of(runner: Runner) -> str:
+    """A revoked key serves no pool, and those that it served may have been deleted."""
+    if runner.state == RunnerState.REVOKED:
+        return html.NOTHING
+    return html.pools(sorted(runner.pools), external=runner.external)
+
+
 def _if_revoked(runner: Runner) -> str:
     return "revoked" if runner.state == RunnerState.REVOKED else ""
 
@@ -300,7 +307,7 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
 
     name_and_key = column("Runner", "runners/name_cell")
     standing = column("State", "runners/state_cell")
-    pools = column("Pools", lambda row: html.pools(sorted(row.pools), external=row.external))
+    pools = column("Pools", _pools_of)
     release = column("Version", "runners/version_cell")
     speed = column("Speed", "runners/speed_cell")
     failures = column("Failures", "runners/failures_cell")

@@ -20,6 +20,9 @@ NO_REASON = "No reason given."
 class ActionForm(MergingForm, forms.Form):
     """The form of an action. `obj` is its object, the list of selected ones, or None. An `object_name` joins the heading."""
 
+    lists_objects = False
+    """True if its summary names each chosen row, so that the page need not list them."""
+
     def __init__(self, data: Any = None, files: Any = None, *, request: HttpRequest, obj: Any) -> None:
         self.request = request
         self.obj = obj

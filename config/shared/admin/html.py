@@ -78,7 +78,8 @@ def countdown(until: datetime | None, now: datetime) -> SafeString:
         return NOTHING
     left = int((until - now).total_seconds())
     if left <= 0:
-        return format_html('<span class="az-left az-over" data-left="{}">over by {}</span>', left, spoken(-left))
+        when = f"{spoken(-left)} ago" if left else "just now"
+        return format_html('<span class="az-left az-over" data-left="{}">expired {}</span>', left, when)
     return format_html('<span class="az-left" data-left="{}">{}</span>', left, spoken(left))
 
 

@@ -89,7 +89,10 @@
   // Numbers that stopped coming are old; the page must say so rather than look healthy.
   function tellOfFailure(target, status) {
     if (target?.id === "dialog") tellInDialog(target, status < 500 ? status : 0);
-    else target?.classList.add("az-stale");
+    else {
+      target?.classList.add("az-stale");
+      target?.classList.toggle("az-gone", status === 404);
+    }
   }
   document.addEventListener("htmx:error", ({ detail: { ctx } }) => tellOfFailure(ctx?.target, 0));
   document.addEventListener("htmx:response:error", ({ detail: { ctx } }) => {

@@ -7,7 +7,7 @@ from django import forms
 from django.contrib import admin, messages
 from django.core.files.uploadedfile import UploadedFile
 from django.db import transaction
-from django.db.models import Func, Max, QuerySet
+from django.db.models import Func, Max, OuterRef, QuerySet, Subquery
 from django.http import HttpRequest
 from django.utils.html import escape, format_html
 from django.utils.safestring import SafeString
@@ -28,6 +28,7 @@ from contests.admin.problems.verifications import TONES, OwnHistoryMixin, Verify
 from contests.admin.shared.one_path import change_from
 from contests.admin.shared.page import limit_in, sight_of
 from contests.admin.shared.row_contest import contests_changed_by
+from contests.models import Organization
 from contests.problems.own_types import is_own_type
 from contests.problems.sharing import contests_with, kept_within, why_no_change_arrives
 from judging import verification
@@ -203,7 +204,7 @@ class ProblemAdmin(OwnHistoryMixin):
     """The problems that contests choose from."""
 
     form = ProblemForm
-    list_display: Any = ["name", "title", "kind", "newest"]
+    list_display: Any = ["name", "owner", "title", "kind", "newest"]
     search_fields = ("slug", "title")
     organization_path = "organization"
     search_help_text = "A title or a short name"
@@ -215,7 +216,13 @@ class ProblemAdmin(OwnHistoryMixin):
     actions_detail = ["publish", "image_key", "remove"]
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Problem]:
-        return super().get_queryset(request).annotate(last_version=Max("versions__number"))
+        organizer = Organization.objects.filter(id=OuterRef("organization")).values("name")
+        return super().get_queryset(request).annotate(last_version=Max("versions__number"), organizer=Subquery(organizer))
+
+    def get_list_display(self, request: HttpRequest) -> Any:
+        """Name the organizer for a reader who sees several, because their problems can have one name."""
+        sees_several = self.organization(request) is None and Organization.objects.count() > 1
+        return [name for name in self.list_display if name != "owner" or sees_several]
 
     def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
         """Queues carry the type and the flag from when they were made: until there is one, a mistake can be corrected."""
@@ -306,6 +313,7 @@ class ProblemAdmin(OwnHistoryMixin):
         return f"{problem.title} was deleted."
 
     name = column("Problem", lambda row: format_html("<strong>{}</strong>", row.slug), ordering="slug")
+    owner = column("Organizer", lambda row: row.organizer)
 
     @display(description="Type")
     def kind(self, row: Problem) -> SafeString:

@@ -32,7 +32,7 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     final = confirmed(viewer.contest, board) if viewer.phase == "ended" and not is_frozen else None
     facts["is_provisional"] = is_provisional(viewer, final)
     facts["outdated"] = _outdated(viewer, board, paging.positions)
-    facts["unsettled"] = unsettled_notes(settlement_of(viewer.contest, now=viewer.now), board.balloons)
+    facts["unsettled"] = unsettled_notes(viewer.contest, settlement_of(viewer.contest, now=viewer.now), board.balloons)
     facts["unfitting"] = list(unfitting_notices(viewer.contest)) if board.lacks_facts else []
     return shown(request, "operators/results/scoreboard.html", viewer, "Scoreboard", **facts)
 

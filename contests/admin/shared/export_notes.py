@@ -3,6 +3,10 @@
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 
+from django.urls import reverse
+
+from contests.models import Activity
+from contests.notices import WARNING, Button, Notice
 from contests.scoreboard.board import Balloon
 from contests.situations.scores import score_of
 from contests.situations.settled import Cause, Settlement
@@ -18,16 +22,32 @@ REMEDIES = {
 }
 
 
-def unsettled_notes(settlement: Settlement, balloons: Sequence[Balloon], teams: Collection[str] | None = None) -> list[str]:
-    """Return a line for each problem and cause, with the number of results that are not settled."""
+def unsettled_notes(
+    contest: Activity,
+    settlement: Settlement,
+    balloons: Sequence[Balloon],
+    teams: Collection[str] | None = None,
+) -> list[Notice]:
+    """Return a notice for each problem and cause, with the number of unsettled results."""
     wanted = settlement.unsettled.keys() if teams is None else teams
     counts = Counter(cell for team in wanted for cell in settlement.of(team).items())
     lines = []
     for balloon in balloons:
         for cause, remedy in REMEDIES.items():
             if count := counts[balloon.id, cause]:
-                lines.append(f"{many(count, 'result')} of {balloon.letter}: {remedy}.")
+                title = f"{many(count, 'result')} of {balloon.letter}: {remedy}."
+                lines.append(Notice(WARNING, title, button=_page_about(cause, contest)))
     return lines
+
+
+def _page_about(cause: Cause, contest: Activity) -> Button:
+    """Lead to the overview only if a person is needed. It is silent while runners are at work."""
+    if cause is Cause.NO_VERDICT:
+        return Button("Show", reverse("jury_submissions", args=[contest.slug], query={"kind": "open"}))
+    if cause in (Cause.REJUDGED, Cause.OUTDATED):
+        address = reverse("jury_rejudgings", args=[contest.slug])
+        return Button("Open rejudgings", address, "judging.view_rejudging")
+    return Button("See what needs you", reverse("jury_overview", args=[contest.slug]))
 
 
 def limited_cells(settlement: Settlement, balloons: Sequence[Balloon], teams: Collection[str]) -> str:

@@ -193,7 +193,7 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
         "balloons": balloons,
         "rows": rows,
         "obstacles": obstacles_of(rows),
-        "unsettled": unsettled_notes(settlement, balloons, ids),
+        "unsettled": unsettled_notes(contest, settlement, balloons, ids),
         "limited": limited_cells(settlement, balloons, ids),
         "unfitting": list(unfitting_notices(contest)) if board.lacks_facts else [],
         "pupils": pupils,

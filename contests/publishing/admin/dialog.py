@@ -114,7 +114,8 @@ class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
             yield html.part("publishing/operators/on_hold.html", contest=self.obj, rejudging=one)
         if ready.unsettled:
             settlement = settlement_of(self.obj, now=database_now())
-            yield from (f"Not settled: {line}" for line in unsettled_notes(settlement, settlement.board.balloons))
+            for note in unsettled_notes(self.obj, settlement, settlement.board.balloons):
+                yield f"Not settled: {note.title}"
         yield from unequal_code_warnings(Lane.objects.filter(assignment__round__activity=self.obj))
         for question in self.unfitting:
             yield f"{question.title} {question.detail}"

@@ -9,6 +9,7 @@ from django.contrib.auth.decorators import login_required
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
 from contests.accounts import joining, personal_codes
 from contests.accounts.admission import must_ask_to_join
@@ -17,6 +18,7 @@ from contests.models import Activity
 from contests.site import contest as contest_pages
 from contests.site.accounts.forms import AccountPage, NameField, code_field, notice, redirect_after_joining
 from contests.site.accounts.registration import WRONG_CODE, Register
+from contests.site.wording import translated
 from judging.transactions import joint_transaction
 
 
@@ -101,10 +103,13 @@ def by_button(request: HttpRequest, slug: str) -> HttpResponseBase:
     contest = joining.open_to_all().filter(slug=slug).first()
     # The reason for which it had to ask can have gone.
     if joining.is_waiting(account, slug) and (contest is None or must_ask_to_join(contest)):
-        words = _("You have asked to join. Wait until the organisers let you in. This page then opens by itself.")
+        words = gettext_noop("You have asked to join. Wait for the $organisers to let you in. This page then opens by itself.")
         if joining.is_turned_away(account, slug):
-            words = _("The organisers have not let you in. If that is a mistake, tell them. This page opens by itself if they let you in.")
-        return contest_pages.reloading(notice(request, _("Join"), words))
+            words = gettext_noop(
+                "The $organisers did not let you in. If that is a mistake, say so. This page opens by itself if you are let in."
+            )
+        asked = Activity.objects.filter(slug=slug).first()
+        return contest_pages.reloading(notice(request, _("Join"), translated(words, asked)))
     return Join.as_view()(request, contest=contest) if contest else redirect("join")
 
 

@@ -267,10 +267,11 @@
     showLoginEnded(hasLoginEnded);
     // The login has ended, or the contest is hidden: the page keeps what it shows and what was typed.
     const isRefused = hasLoginEnded || !answer.ok || now?.kind !== page.kind;
+    const isGone = answer.status === 404;
     // But a scoreboard must not look current.
-    if (isRefused && isBoard && !hasLoginEnded) tell("disconnected", { heardAt });
+    if (isRefused && isBoard && !hasLoginEnded && !isGone) tell("disconnected", { heardAt });
     else heard();
-    document.getElementById("gone")?.toggleAttribute("hidden", answer.status !== 404);
+    document.getElementById("gone")?.toggleAttribute("hidden", !isGone);
     if (isRefused) return false;
     // The stream has overtaken this answer.
     if (shown.own !== ownBefore && shown.own !== now.own) return false;

@@ -79,6 +79,8 @@ def of_missing_files(survey: Survey) -> Iterator[Alert]:
         cause=f"The server{'s' * (len(servers) > 1)} {listed(sorted(servers))} cannot read {', '.join(files[:MOST_NAMED])}{more}.",
         # A storage that is away has a red alert of its own.
         red=MISSING.key() in red_keys or any(STORAGE.key(server) not in red_keys for server in servers),
+        # A background task has no lane, so its file concerns the whole site.
+        concerns=frozenset(() if tasks else (heap.lane for heap in heaps)),
         filter="state__exact=queued",
         button="Give them up",
         dialog=reverse_lazy("admin:judging_job_give_up_missing"),

@@ -220,7 +220,7 @@ def _note_retags(runners: Iterable[Runner], tags: Mapping[str, list[str]]) -> No
     changes = []
     for runner in runners:
         pools = set(pools_of(tags[str(runner.id)]))
-        if pools != runner.pools:
+        if pools != runner.pools and runner.state != RunnerState.REVOKED:
             move = f" from {listed(sorted(runner.pools))} to {listed(sorted(pools))}"
             changes.append((runner, pools | runner.pools, move))
     note_changes(changes, action=RETAGGED)

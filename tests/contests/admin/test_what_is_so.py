@@ -2,22 +2,27 @@
 
 import json
 from datetime import timedelta
+from unittest.mock import ANY, Mock
 
 import pytest
 from django.urls import reverse
 
 from config.shared.database import database_now
 from contests.admin.overview import checklist
+from contests.admin.shared.export_notes import unsettled_notes
 from contests.models import Activity, ContestOptions, Participant, Publication, VersionOrigin
+from contests.notices import Button
 from contests.publishing.site import results
 from contests.schedule.clock_changes import Interrupt
 from contests.schedule.store import change_times
+from contests.situations.settled import Cause, Settlement
 from contests.standings.late import Lateness
 from contests.standings.points import Problem
 from contests.submissions import evidence
 from contests.visibility.access import Role, is_frozen
 from judging import queue, rejudging
 from judging.models import LeaseToken, ProblemVersion, Rejudging
+from tests import factories
 from tests.factories import RoundFactory
 from tests.support.pages.open_forms import OpenForm
 from tests.support.pages.reading import elements, texts, words
@@ -175,3 +180,31 @@ def test_a_typed_test_has_no_file_s_name(cup, monkeypatch, is_typed, name):
     test = evidence.ReportedTest(sent.lane_id, version.id, 2)
 
     assert evidence.names_of_tests({LeaseToken.objects.get().pk: test}) == {test: name}
+
+
+@pytest.mark.django_db(transaction=True)
+def test_the_audit_log_names_the_row_that_was_changed():
+    factories.ActivityFactory(title="Autumn cup")
+    admin = factories.logged_in(factories.UserFactory(superuser=True))
+
+    assert "contest Autumn cup" in words(admin.get("/admin/judging/ledgerrecord/"))
+
+
+def test_the_library_names_the_organizers_of_problems_with_one_name(db):
+    for name in ("North", "South"):
+        factories.ProblemFactory(slug="sum", organization=factories.OrganizationFactory(name=name).id)
+    admin = factories.logged_in(factories.UserFactory(superuser=True))
+
+    assert sorted(texts(admin.get("/admin/judging/problem/"), "td.field-owner")) == ["North", "South"]
+
+
+@pytest.mark.parametrize(
+    ("cause", "page"),
+    [(Cause.OUTDATED, "jury_rejudgings"), (Cause.REJUDGED, "jury_rejudgings"), (Cause.DOUBTFUL, "jury_overview")],
+)
+def test_an_unsettled_result_leads_to_the_page_that_shows_its_cause(cause, page):
+    settlement = Settlement(Mock(), {"team": {"lane": cause}})
+
+    [note] = unsettled_notes(Activity(slug="cup"), settlement, [Mock(id="lane", letter="A")])
+
+    assert note.button == Button(ANY, reverse(page, args=["cup"]), ANY)

@@ -34,7 +34,7 @@ def test_new_and_old_accounts_wait_during_personal_windows_until_the_teacher_dec
     answers = [new.post("/join", {"code": code, "name": "Newts", **account}, follow=True)]
     answers.append(old.post("/join", {"code": code, "name": "Toads"}, follow=True))
 
-    assert all("Wait until the organisers let you in" in words(answer) for answer in answers)
+    assert all("Wait for the teacher to let you in" in words(answer) for answer in answers)
     assert not cup.activity.participants.filter(name__in=["Newts", "Toads"]).exists()
     assert answers[0]["Refresh"] == "10"
     assert red_alerts() == ["Spring cup: Waiting to join: 2 accounts."]
@@ -45,7 +45,7 @@ def test_new_and_old_accounts_wait_during_personal_windows_until_the_teacher_dec
     assert [one.name for one in cup.activity.participants.filter(name__in=["Newts", "Toads"])] == ["Newts"]
 
     again = words(old.post("/join", {"code": code, "name": "Toads"}, follow=True))
-    assert ("The organisers have not let you in." in again, "Log out" in again, red_alerts()) == (True, True, [])
+    assert ("The teacher did not let you in." in again, "Log out" in again, red_alerts()) == (True, True, [])
     form = OpenForm(logged_in(UserFactory(superuser=True)), f"/admin/contests/activity/{cup.activity.id}/admit/")
     assert ("(turned away)" in form.form.get_text(), form.form.select("[name=admitted][checked]")) == (True, [])
     assert form.send(admitted=[cup.activity.join_requests.get().id])

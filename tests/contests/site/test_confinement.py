@@ -291,7 +291,7 @@ def test_a_replaced_computer_raises_no_alarm_until_somebody_asks_for_it_and_is_l
     assert OpenForm(jury, dialog).send()
 
     assert old.get(PAGE, headers=POLL).text.startswith("You have confirmed another computer")
-    assert "once the organisers allow this computer. Ask to work here again" in words(old.get(PAGE))
+    assert "once this computer is allowed. Ask to work here again" in words(old.get(PAGE))
     assert at(HOME, old).get(PAGE).status_code == at(SEAT, program_of(exam.ravens.user)).get(API).status_code == 403
     assert "was refused" not in words(jury.get(OVERVIEW))
     [earlier] = allowable(exam.ravens)
@@ -419,3 +419,13 @@ def test_a_script_confines_a_contest(cup):
 
     options = Activity.objects.get().options
     assert (options.networks, options.one_computer) == (["10.1.2.0/24"], True)
+
+
+def test_a_refusal_in_a_class_has_the_words_of_a_class(exam):
+    ContestOptions.objects.update(kind="class")
+    seated(exam.ravens)
+
+    page = words(browser(exam.ravens, NEXT_SEAT).get(PAGE))
+
+    assert "ask the teacher to allow this one" in page
+    assert "contests" not in page.lower()

@@ -189,3 +189,12 @@ def test_sending_a_file_again_repairs_it(transactional_db, storage, damage):
     files.store([b"print(1)"], name="a.py", most_bytes=10)
 
     assert (storage / blob_name(row.sha256)).read_bytes() == b"print(1)"
+
+
+def test_a_missing_file_concerns_only_the_lanes_whose_jobs_wait(api, work, storage):
+    factories.submission(work, source=factories.stored_file(b"print(1)"))
+    job = api.claim()
+    path_of(storage, job).unlink()
+    fetch(api, job)
+
+    assert [alert.concerns for alert in red_alerts()] == [{work.lane.id}]

@@ -9,6 +9,7 @@ from judging.models import Installation, Job
 from judging.queue import Report
 from runners.models import Runner
 from tests.factories import PoolFactory
+from tests.support.pages.browser import PHONE
 from tests.system.browser.asking import answer, asked, told
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
@@ -87,3 +88,36 @@ def test_the_installation_is_drained_closed_and_reopened_with_what_still_runs_co
     told(page, "Runners are judging, and the site is open to everyone.")
 
     assert Installation.read().level == "open"
+
+
+def test_the_open_page_of_a_deleted_pool_says_that_it_is_gone(visit, log_in, shoot):
+    pool = PoolFactory(name="attic")
+    page = visit(refused="404")
+    log_in(page, f"/admin/runners/pool/{pool.id}/change/")
+
+    pool.delete()
+
+    said = page.locator("#live.az-gone").evaluate("part => getComputedStyle(part, '::before').content")
+    shoot(page, "deleted-pool")
+    assert "no longer exists" in said
+
+
+def test_lists_squeeze_no_words_on_a_phone_and_have_no_empty_bar(visit, log_in, scene):
+    page = visit(PHONE)
+    log_in(page, "/admin/runners/pool/")
+    assert page.locator("#result_list .az-status").first.bounding_box()["width"] > 150
+
+    page.goto("/admin/judging/delivery/")
+    assert not page.locator("[class*=backdrop-blur]:has(.az-pages)").is_visible()
+
+
+def test_a_dialog_without_an_answer_says_so_in_red_in_dark_mode(visit, log_in, scene):
+    page = visit(dark=True, refused=".")
+    log_in(page, f"{RUNNERS}{scene.boxes[0].id}/change/")
+    dialog = asked(page, "Pause")
+    page.route("**/pause/", lambda route: route.abort())
+
+    dialog.get_by_role("button", name="Pause this runner").click()
+
+    said = dialog.get_by_text("No answer from the server")
+    assert said.evaluate("node => getComputedStyle(node).color") == "rgb(248, 113, 113)"
