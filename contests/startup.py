@@ -77,7 +77,7 @@ def _finish_erasing() -> str:
 
 
 def _restore_pruned() -> str:
-    restored = retention.detailore_pruned()
+    restored = retention.restore_pruned()
     return f"{restored} pruned jobs restored from the audit log" if restored else ""
 
 

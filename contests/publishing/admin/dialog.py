@@ -119,8 +119,8 @@ class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
         yield from unequal_code_warnings(Lane.objects.filter(assignment__round__activity=self.obj))
         for question in self.unfitting:
             yield f"{question.title} {question.detail}"
-            if self.request.user.has_perm(question.permission):
-                yield html.ask(question.button, question.address, "link")
+            if question.button and self.request.user.has_perm(question.button.permission):
+                yield html.ask(question.button.label, str(question.button.address), "link")
         for lines_of in BEFORE_PUBLISHING:
             yield from lines_of(self.request, self.obj)
         yield from _audited(ready)

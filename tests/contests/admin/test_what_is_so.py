@@ -111,7 +111,7 @@ def test_stop_the_clock_saves_as_it_opens(cup, jury):
 
 def test_a_list_with_its_own_passwords_needs_no_printing(cup, jury):
     def checks():
-        return [check.words for check in checklist._teams(Activity.objects.get(), "")]
+        return [check.title for check in checklist._teams(Activity.objects.get(), "")]
 
     assert checks() == ["Passwords not printed"]
     table = "Team,Login,Password\nVoles,voles,seven otters swim"

@@ -80,7 +80,7 @@ def test_a_limit_in_the_story_is_proposed_and_one_click_settles_it(client, conte
 def test_a_story_proposes_no_limit_that_the_jurys_solutions_miss(client, contest):
     box = factories.box(problem_types=["icpc@1"])
     drop(client, contest, sum=SUM | {"statement.md": "Its time limit is 100 ms.", "sol.py": ADD})
-    measuring = rows_of(contest)[0].proposal
+    measuring = rows_of(contest)[0].chart.proposal
     assert (measuring.seconds, measuring.reason[:9]) == (None, "Measuring")
     assert "Its time limit is 100 ms." in measuring.reason
     queue.sweep()
@@ -110,7 +110,7 @@ def test_an_automatic_limit_gives_way_to_a_new_suggestion(client, contest, kind)
         queue.report(job.row.id, report, token=job.row.token, runner=box.id)
         queue.sweep()
         set_measured_limits()
-    assert rows_of(contest)[0].limit == 2
+    assert rows_of(contest)[0].chart.limit == 2
 
     folder["statement.md"] = "# Sum (Time limit: 5 s)"
     drop(client, contest, sum=folder)
@@ -119,7 +119,7 @@ def test_an_automatic_limit_gives_way_to_a_new_suggestion(client, contest, kind)
     assert (row.needs_limit, row.chart.proposal.seconds) == (True, 5)
     set_time_limit(row.task, 2)
     drop(client, contest, sum=folder | {"9.in": "5 5\n", "9.out": "10\n"})
-    assert rows_of(contest)[0].limit == 2
+    assert rows_of(contest)[0].chart.limit == 2
 
 
 @pytest.mark.exhaustive

@@ -150,7 +150,7 @@ def by_the_silent_runners_page(scene, job):
 def by_the_list_before_the_start(scene, job):
     problem = Assignment.objects.get()
     row = SimpleNamespace(task=problem, balloon=SimpleNamespace(letter="A"))
-    return not checklist._machines(problem.round.activity, [row]).words.startswith("No runner")
+    return not checklist._machines(problem.round.activity, [row]).title.startswith("No runner")
 
 
 def by_others_first(scene, job):

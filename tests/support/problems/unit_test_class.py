@@ -42,7 +42,7 @@ class Class(Course):
 
     def _is_tried(self):
         sweep()
-        return not rows_of(self.contest)[0].is_being_tried
+        return not rows_of(self.contest)[0].progress.is_running
 
     def send(self, text, **fields):
         answer = super().send(text, key=uuid4().hex, **fields)
