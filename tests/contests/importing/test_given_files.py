@@ -81,7 +81,7 @@ def test_only_tests_and_declared_modules_are_given_without_a_row_to_confirm(file
 )
 def test_a_given_file_lies_under_its_own_path_and_where_it_was_moved_if_that_is_free(dropped, name, places):
     package, _ = dropped(
-        SOLVED | {"twice.py": STARTER + "# TODO\ndef half(n): return n / 2", name: "2"}, {name: "given", "twice.py": "starter"}
+        SOLVED | {"twice.py": "def double(n): return n\ndef half(n): pass", name: "2"}, {name: "given", "twice.py": "starter"}
     )
 
     assert settings_of(package)["included"] == [*places, "test_twice.py"]

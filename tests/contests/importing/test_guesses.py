@@ -33,7 +33,7 @@ SUM = pairs("{}.in", "{}.out") | {".timelimit": "1", "statement.md": "Add."}
 UNFINISHED = "print(input() and 0)\n"
 SHAPES = {
     "test_shapes.py": "import shapes\ndef test_area(): assert shapes.area(2, 3) == 6\n",
-    "shapes.py": "def area(a, b):\n    return 0\ndef main():\n    print(area(1, 2))\n",
+    "shapes.py": "def area(a, b):\n    return a + b\ndef main():\n    print(area(1, 2))\n",
     "_shapes_teacher.py": "def area(a, b):\n    return a * b\n",
 }
 

@@ -29,6 +29,8 @@ from tests.support.problems.unit_test_drops import dropped as dropped  # noqa: P
 BOTH = "import maths\n" + TESTS
 READS = TESTS + "def test_file():\n    assert open('answers.txt').read() == '42'\n"
 FROM_TOP = "from course.week1 import twice\ndef test_three():\n    assert twice.double(3) == 6\n"
+OWN_TESTS = PLAIN | {"test_maths.py": "import maths\ndef test_add():\n    assert maths.add(1, 2) == 3\n"}
+TWO_NAMES = {"test_twice.py": TESTS.replace("import double", "import double, add")}
 DISCOVER = "import unittest\nsuite = unittest.defaultTestLoader.discover('test'{})\n"
 
 
@@ -47,7 +49,7 @@ def rows(files):
     ("files", "reading"),
     [
         (PROJECT, {"twice.py": "solution?", "maths.py": "solution?"}),
-        (PROJECT | {"twice.py": "import maths\n" + STARTER}, {"twice.py": "starter?", "maths.py": "given?"}),
+        (PROJECT | {"twice.py": "import maths\n" + STARTER}, {"twice.py": "starter", "maths.py": "given?"}),
         (
             PLAIN | under("solution", {"twice.py": TWICE, "maths.py": ADD}),
             {"solution/twice.py": "solution", "solution/maths.py": "solution?"},
@@ -60,8 +62,12 @@ def rows(files):
         ({"test_twice.py": BOTH, "twice.py": RIGHT}, {"twice.py": "solution?", "maths.py": "not used?"}),
         (
             PLAIN | {"twice.py": RIGHT, "grades_2026.csv": "Ada,1", "twice_answers.txt": "6"},
-            {"twice.py": "solution", "grades_2026.csv": "not used?", "twice_answers.txt": "not used?"},
+            {"twice.py": "solution", "grades_2026.csv": "not used", "twice_answers.txt": "not used"},
         ),
+        (PLAIN | {"twice.py": RIGHT + "open(input())", "words.txt": ""}, {"twice.py": "solution", "words.txt": "not used?"}),
+        (PLAIN | {"twice.py": STARTER, "words.txt": ""}, {"twice.py": "starter", "words.txt": "not used?"}),
+        (TWO_NAMES | {"twice.py": STARTER + ADD}, {"twice.py": "starter?"}),
+        (TWO_NAMES | {"twice.py": STARTER + ADD, "mine.py": RIGHT + ADD}, {"twice.py": "starter", "mine.py": "not used"}),
         ({"test_twice.py": READS, "answers.txt": "42"}, {"twice.py": "pupils write it", "answers.txt": "given?"}),
         (PLAIN | {f"scans/{at}.dat": "" for at in range(30)}, {"twice.py": "pupils write it", "scans/": "not used?"}),
         (
@@ -78,6 +84,13 @@ def rows(files):
             {"test_twice.py": TESTS + "def test_files():\n    names = ['page.html']\n    check_submitted_files(names)"},
             {"twice.py": "pupils write it?", "page.html": "pupils write it"},
         ),
+        (PLAIN | {"twice.py": "def double(n): FACTOR = 2; return 0.0, ['']"}, {"twice.py": "starter"}),
+        (PLAIN | {"twice.py": "def double(n): return 0\ndef main(): print(double(2))"}, {"twice.py": "starter"}),
+        (PLAIN | {"twice.py": "def double(): return 0"}, {"twice.py": "solution?"}),
+        (PLAIN | {"twice.py": "# TODO\n" + RIGHT}, {"twice.py": "solution"}),
+        (OWN_TESTS | {"twice.py": STARTER, "maths.py": "# TODO"}, {"twice.py": "starter", "maths.py": "starter"}),
+        (OWN_TESTS | {"twice.py": RIGHT, "maths.py": ADD}, {"twice.py": "solution", "maths.py": "solution"}),
+        (OWN_TESTS | {"twice.py": STARTER, "maths.py": ADD}, {"twice.py": "starter", "maths.py": "solution?"}),
         (PLAIN | {"twice.py": "class Double:\n    pass"}, {"twice.py": "starter"}),
         (PLAIN | {"twice.py": RIGHT + "class Odd(Exception):\n    pass"}, {"twice.py": "solution"}),
         (
@@ -165,6 +178,14 @@ def test_a_file_of_any_name_can_be_the_solution(dropped):
 
     assert contents(package, "submissions/accepted") == [RIGHT]
     assert failures(package, {"main.py": RIGHT}) == [""]
+
+
+def test_tests_that_import_everything_find_their_candidates(dropped):
+    tests = "from twice import *\ndef three(): return 3\ndef test_three():\n    assert abs(double(three())) == 6\n"
+
+    package, _ = dropped({"test_twice.py": tests, "twice.py": STARTER, "mine.py": RIGHT, "other.py": ADD})
+
+    assert contents(package, "submissions/other") == [RIGHT]
 
 
 def test_a_file_that_an_autograder_copies_is_the_pupils(dropped):

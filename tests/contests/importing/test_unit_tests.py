@@ -212,7 +212,7 @@ def test_a_half_written_file_reaches_pupils_only_if_the_teacher_says_so(dropped)
     [
         {"test_twice.py": "import more\n" + TESTS, "twice.py": RIGHT, "more.py": "def f(n): return n"},
         PLAIN | {"twice.py": RIGHT + "# TODO", "solution/twice.py": RIGHT},
-        PLAIN | {"twice.py": "def double(n): return 0"},
+        PLAIN | {"twice.py": "def double(n): return 1"},
         PLAIN | {"twice.py": "double = lambda n: 2 * n\ndef main(): pass"},
         PLAIN | {"twice.py": RIGHT, "test_more.py": TESTS.replace("twice", "utils"), "utils.py": RIGHT},
         PLAIN | {"twice.py": MAIN, "maths.py": STARTER, "solution/maths.py": RIGHT},

@@ -1,11 +1,11 @@
 """Choose the tests that are judged and the code that they need, and name what is left out."""
 
 import ast
+import builtins
 import re
 from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import suppress
-from itertools import chain
 from pathlib import Path
 
 from contests.importing.formats.source import Source, Unconvertible
@@ -74,13 +74,35 @@ def tested_names(modules: Modules, layout: Layout) -> set[str]:
     """Return the names that the tests take from pupils' files."""
     stems = {Path(file).stem for file in layout.expected}
     wanted: set[str] = set()
-    trees = map(modules.tree, layout.tests)
-    for node in chain.from_iterable(map(ast.walk, trees)):
-        if isinstance(node, ast.ImportFrom) and (node.module or "").split(".")[-1] in stems:
-            wanted.update(alias.name for alias in node.names)
-        elif isinstance(node, ast.Attribute) and last_name(node.value) in stems:
-            wanted.add(node.attr)
-    return {name for name in wanted if name.isidentifier() and not name.startswith("__")}
+    for tree in map(modules.tree, layout.tests):
+        are_pupils_stars = set()
+        for node in ast.walk(tree):
+            if isinstance(node, ast.ImportFrom):
+                is_pupils = (node.module or "").split(".")[-1] in stems
+                if node.names[0].name == "*":
+                    are_pupils_stars.add(is_pupils)
+                elif is_pupils:
+                    wanted.update(alias.name for alias in node.names)
+            elif isinstance(node, ast.Attribute) and last_name(node.value) in stems:
+                wanted.add(node.attr)
+        # After a second `import *`, nothing tells which module a name comes from.
+        if are_pupils_stars == {True}:
+            wanted |= _undefined_calls(tree)
+    return {name for name in wanted if not name.startswith("__")}
+
+
+def _undefined_calls(tree: ast.Module) -> set[str]:
+    """Return the names that a file calls, but neither defines nor imports by name."""
+    called, defined = set(), set(dir(builtins))
+    for node in ast.walk(tree):
+        match node:
+            case ast.Call(ast.Name(name)):
+                called.add(name)
+            case ast.Name(name, ast.Store()) | ast.arg(name) | ast.FunctionDef(name) | ast.ClassDef(name):
+                defined.add(name)
+            case ast.alias(name, other_name):
+                defined.add(other_name or name)
+    return called - defined
 
 
 def hidden_tests(modules: Modules, layout: Layout) -> list[UnitTest]:

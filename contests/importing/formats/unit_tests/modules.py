@@ -56,6 +56,34 @@ def is_placeholder(line: ast.stmt) -> bool:
     return False
 
 
+def _is_empty_value(value: ast.expr | None) -> bool:
+    match value:
+        case ast.Constant(constant):
+            return not constant
+        case ast.Tuple(parts) | ast.List(parts) | ast.Dict(values=parts):
+            return all(map(_is_empty_value, parts))
+    return False
+
+
+def is_blank(definition: ast.stmt) -> bool:
+    """Return True for a function or a class that has yet to be written."""
+    work = [line for line in getattr(definition, "body", [definition]) if not is_placeholder(line)]
+    match definition, work:
+        case ast.ClassDef(bases=[]), _:
+            return all(map(is_blank, work))
+        # Without parameters, `return 0` can be the answer to a quiz.
+        case ast.FunctionDef(args=ast.arguments(args=[_, *_])), [*before, ast.Return(value)]:
+            return _is_empty_value(value) and all(map(_names_constant, before))
+    return isinstance(definition, FUNCTIONS) and not work
+
+
+def _names_constant(line: ast.stmt) -> bool:
+    match line:
+        case ast.Assign([ast.Name()], ast.Constant()):
+            return True
+    return False
+
+
 def _has_other_way(node: ast.AST) -> bool:
     if isinstance(node, ast.Try):
         return any(not isinstance(handler.body[-1], ast.Raise) for handler in node.handlers)
@@ -100,6 +128,17 @@ class Modules:
             return {line.name for line in self.tree(name).body if isinstance(line, DEFINITIONS)}
         return set()
 
+    def blank_in(self, name: str) -> set[str]:
+        """Return the names of those that have yet to be written."""
+        with suppress(Unconvertible):
+            definitions = [line for line in self.tree(name).body if isinstance(line, DEFINITIONS)]
+            return {line.name for line in definitions if is_blank(line)}
+        return set()
+
+    def has_written(self, name: str, wanted: set[str]) -> bool:
+        """Return True if a file defines all these functions and classes, and leaves none blank."""
+        return wanted <= self.defined_in(name) - self.blank_in(name)
+
     def gaps(self, name: str) -> list[bool]:
         """Return for each part of a file whether it has yet to be written."""
         try:
@@ -107,7 +146,8 @@ class Modules:
         except Unconvertible:
             # Starter code can have blanks that are no Python, and a solution can have a mistake.
             return UNCLEAR
-        bodies = [node.body for node in ast.walk(tree) if isinstance(node, FUNCTIONS)]
+        functions = [node for node in ast.walk(tree) if isinstance(node, FUNCTIONS)]
+        bodies = [[] if is_blank(one) else one.body for one in functions]
         # A class with a base, such as an exception, needs no body.
         classes = [line for line in tree.body if isinstance(line, ast.ClassDef) and not line.bases]
         bodies += [one.body for one in classes if all(map(is_placeholder, one.body))]

@@ -226,7 +226,7 @@ def _other_candidates(modules: Modules, layout: Layout, included: list[str]) -> 
         return []
     undeclared = [name for name in layout.unused if name not in layout.declared]
     unused = [name for name in undeclared if name in modules.files and name.endswith(".py") and name not in included]
-    found = [name for name in unused if wanted <= modules.defined_in(name) and not any(modules.gaps(name))]
+    found = [name for name in unused if modules.has_written(name, wanted)]
     return found[:MAX_CANDIDATES]
 
 

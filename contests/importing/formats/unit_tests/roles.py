@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 
 from contests.importing.formats.source import Unconvertible
-from contests.importing.formats.unit_tests.choosing import code_of_tests, hidden_tests
+from contests.importing.formats.unit_tests.choosing import code_of_tests, hidden_tests, tested_names
 from contests.importing.formats.unit_tests.layout import HIDDEN_TESTS, Hidden, Layout, Role, is_test_file, lies_apart, role_by_name
 from contests.importing.formats.unit_tests.modules import text_of
 from contests.importing.formats.unit_tests.reach import Reach
@@ -168,6 +168,25 @@ class Exercise(Reach):
     def _is_unfinished(self, name: str) -> bool:
         return any(self.modules.gaps(name)) or bool(TO_DO.search(text_of(self.modules.files[name])))
 
+    def _tested_names(self, name: str) -> set[str]:
+        return tested_names(self.modules, Layout(self.tests, [self.target(name)]))
+
+    def _blank_tested(self, name: str) -> set[str]:
+        return self._tested_names(name) & self.modules.blank_in(name)
+
+    def _is_surely_starter(self, name: str) -> bool:
+        """Return True if a source has nothing yet of what the tests use, or lacks a part that another one has."""
+        if name not in self.modules.files:
+            return False
+        wanted, blank = self._tested_names(name), self._blank_tested(name)
+        others = [one for one in self.modules.files if one.endswith(".py") and self.modules.has_written(one, wanted)]
+        return all(self.modules.gaps(name)) or (bool(blank) and (blank == wanted or bool(others)))
+
+    @cached_property
+    def _are_finished_subjects(self) -> bool:
+        files = self.programs.intersection(self.modules.files)
+        return all(map(self.is_subject, self.programs)) and not any(map(self._is_unfinished, files))
+
     def _is_alike(self, target: str) -> bool:
         """Return True if the starter code and the solution, which differ elsewhere, have it alike."""
         differing = [self._versions[one] for one in self.programs if self._has_starter_and_solution(one)]
@@ -185,6 +204,9 @@ class Exercise(Reach):
     def _is_settled(self, target: str) -> bool:
         """Return True if pupils surely write it."""
         if target in self.declared[0] or all(target in (one, self._named_after(one, self.imported)) for one in self.programs):
+            return True
+        # A module with tests of its own can be a given one only beside others that are less finished.
+        if self.is_subject(target) and (self._is_surely_starter(target) or self._are_finished_subjects):
             return True
         is_tested_solution = target in self.imported and Role.SOLUTION in self._versions[target]
         return is_tested_solution or self._has_starter_and_solution(target)
@@ -227,7 +249,7 @@ class Exercise(Reach):
             return Role.UNUSED, False
         if not name.endswith(".py"):
             return Role.SOLUTION if Role.SOLUTION not in versions else Role.UNUSED, False
-        gaps = self.modules.gaps(name)
+        gaps = [True] if self._is_surely_starter(name) else self.modules.gaps(name)
         is_unfinished = self._is_unfinished(name)
         if model := versions.get(Role.SOLUTION):
             is_starter = all(gaps) or sum(gaps) > sum(self.modules.gaps(model))
@@ -236,8 +258,9 @@ class Exercise(Reach):
             return Role.UNUSED if all(gaps) else Role.SOLUTION, is_unfinished
         if any(gaps) and any(role_by_name(one, name) for one in filter(self._is_namesake, self.programs)):
             return Role.STARTER, False
-        is_starter = 2 * sum(gaps) > len(gaps) or (is_unfinished and self._has_empty_program)
-        return Role.STARTER if is_starter else Role.SOLUTION, is_unfinished and not all(gaps)
+        is_starter = 2 * sum(gaps) > len(gaps) or bool(self._blank_tested(name)) or (is_unfinished and self._has_empty_program)
+        # A finished source often keeps its TODO. It stays secret, and the trial shows whether it passes.
+        return Role.STARTER if is_starter else Role.SOLUTION, (is_starter or any(gaps)) and not all(gaps)
 
     def _is_probably_given(self, name: str) -> bool:
         declared, is_complete = self.declared
@@ -270,8 +293,18 @@ class Exercise(Reach):
         if all(map(self.is_named, files)):
             # An autograder that copies a whole submission can take this file from there.
             return Role.GIVEN, "run_autograder" in self.modules.files and not self.declared[1]
-        is_needed = self.is_for_testing(name) or any(map(self.may_be_read, files))
-        return Role.GIVEN if is_needed else Role.UNUSED, True
+        if self.is_for_testing(name) or any(map(self.may_be_read, files)):
+            return Role.GIVEN, True
+        return Role.UNUSED, self._may_need_data
+
+    @cached_property
+    def _may_need_data(self) -> bool:
+        """False if a finished solution and the tests open no file."""
+        for versions in self._versions.values():
+            solution = versions.get(Role.SOLUTION) or versions.get(None)
+            if solution is None or any(self.modules.gaps(solution)):
+                return True
+        return self.may_open_files
 
     def _hint(self, name: str, role: Role) -> str:
         if name in self.reached and self.is_oracle(name):
