@@ -7,7 +7,7 @@ from pathlib import Path
 from contests.importing.formats import plain
 from contests.importing.formats.account import JURY_WORD, has_judging_code, is_for_preparing, is_like_jury_program
 from contests.importing.formats.documents import MAX_CONTEST_PAGES, statements_text
-from contests.importing.formats.evidence import makes_tests, may_solve, reads_nothing, speaks_of_subtasks, writes_inputs
+from contests.importing.formats.evidence import draws_lots, makes_tests, may_solve, reads_nothing, speaks_of_subtasks, writes_inputs
 from contests.importing.formats.includes import with_headers
 from contests.importing.formats.problem import Problem, Solution
 from contests.importing.formats.programs import COMPILERS, HEADERS, family_of
@@ -116,7 +116,7 @@ def _add_solutions(problem: Problem, source: Source) -> None:
 
 
 def _is_generator(path: Path) -> bool:
-    return reads_nothing(path) and (is_for_preparing(Path(path.name)) or writes_inputs(path))
+    return reads_nothing(path) and (is_for_preparing(Path(path.name)) or writes_inputs(path) or draws_lots(path))
 
 
 def _is_like_checker(path: Path, source: Source) -> bool:

@@ -43,7 +43,7 @@ PROTOTYPE = re.compile(
     # A class can declare methods that the team writes, unless it has only fields.
     r"|\b(?:class|struct)\b(?![\w\s]{0,100}\{[^(){}]{0,500}\})"
 )
-DRAWS_LOTS = re.compile(r"\b(?:[rR]andom|s?rand|mt19937\w*|registerGen)\b")
+DRAWS_LOTS = re.compile(r"\b(?:[rR]andom|s?rand|randint|randrange|mt19937\w*|registerGen)\b")
 NAMES_AN_INPUT = re.compile(r"(?<![a-z])in(?:put|file)?(?![a-z])", re.IGNORECASE)
 COMPILED = (b"\x7fELF", b"\xcf\xfa\xed\xfe", b"\xca\xfe\xba\xbe", b"MZ\x90\x00")
 """The first bytes of a program for Linux, macOS (two kinds) and Windows."""
@@ -152,7 +152,7 @@ def may_solve(program: Path) -> bool:
 def makes_tests(program: Path) -> bool:
     """Return True for a program that makes random inputs, and reads nothing that it could judge."""
     text = beginning(program)
-    if not DRAWS_LOTS.search(text) or may_judge(program):
+    if not draws_lots(program) or may_judge(program):
         return False
     if writes_inputs(program):
         return True
@@ -161,6 +161,10 @@ def makes_tests(program: Path) -> bool:
     opens_input = any(map(NAMES_AN_INPUT.search, _files_read(text)))
     reads_input = READS_STANDARD_INPUT.search(text) or opens_input
     return is_alone and bool(PRINTS.search(text)) and not reads_input
+
+
+def draws_lots(program: Path) -> bool:
+    return bool(DRAWS_LOTS.search(beginning(program)))
 
 
 def reads_nothing(program: Path) -> bool:

@@ -147,6 +147,7 @@ def test_a_doubt_is_raised_unless_the_files_refute_it(tmp_path, files, warns):
     [
         ("make_tests.py", "print(1, 2)", False),
         ("cases.py", "open('input/input0.txt', 'w').write('1 2')", False),
+        ("gengen.py", "from cyaron import *\nIO('1.in').input_writeln(randint(1, 9))", False),
         ("build.py", ADD, True),
         ("build.go", "func main() { fmt.Scan(&a, &b); fmt.Println(a + b) }", True),
         ("valid.hs", "main = getLine >>= print . sum . map f . words", True),
