@@ -84,9 +84,10 @@ def _certain_limit(assignment: Assignment) -> float | None:
     version, statement, measurement = evidence.version, evidence.statement, evidence.measurement
     if version is None or not statement.needs_limit or measurement is None:
         return None
-    # A warning can be about the limit, or about the solutions that were timed.
+    # A warning can be about the limit, or about the solutions that were timed. But a limit is
+    # proposed only after an accepted solution, and that refutes some warnings.
     warnings = [one for one in findings_on(version, assignment) if one.gravity == "warning"]
-    has_warning = any(one.effect is not Effect.HIDES_STATEMENT for one in warnings)
+    has_warning = any(one.effect not in (Effect.HIDES_STATEMENT, Effect.HOLDS_UNTIL_ACCEPTED) for one in warnings)
     if has_warning or measurement.state not in (VerificationState.WORKING, VerificationState.DONE):
         return None
     proposal = trials.propose(trials.timings(measurement), statement)

@@ -4,7 +4,6 @@ import json
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import timedelta
-from pathlib import PurePosixPath
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
@@ -21,7 +20,7 @@ from judging.errors import Refusal
 from judging.models import LeaseToken, ProblemVersion, PromiseState, Verification, VerificationState
 from judging.models.facts import lacks_tests
 from judging.rules.states import Priority
-from judging.verification.expected import may_lose_points, must_pass, timed_tests
+from judging.verification.expected import may_lose_points, must_pass, no_runner_has, timed_tests
 from judging.verification.progress import Row, repeated_failures, slowest_ms
 from runners.agent.packages.expected import TLE, Demand
 from runners.agent.rules.findings import Finding
@@ -202,7 +201,7 @@ def _timing(row: Row, *, keeps_failing: bool) -> Timing:
         must_pass=must_pass(item.promise),
         must_time_out=any(one.results == {Verdict.TIME_LIMIT} or one.required == {TLE} for one in demands),
         is_accepted=item.found == Verdict.ACCEPTED or (item.state == PromiseState.KEPT and may_lose_points(item.promise)),
-        is_skipped=item.state == PromiseState.SKIPPED,
+        is_skipped=item.state == PromiseState.SKIPPED or item.note == no_runner_has(item.language),
         language=item.language,
         bounds_limit=bool(timed_tests(item.promise)),
         bound_seconds=None if item.bound_ms is None else item.bound_ms / 1000,
@@ -257,11 +256,13 @@ def with_suggestion(own: Proposal, suggestion: Finding) -> Proposal:
 
 
 def _covers_languages(correct: list[Timing]) -> bool:
-    """Return True if each solution was timed.
-
-    For one that no runner can run, another with the same ending stands in.
-    """
+    """Return True if each solution was timed, unless teams cannot be judged in its language either."""
     timed = [one for one in correct if one.seconds is not None and one.is_accepted]
-    endings = {PurePosixPath(one.name).suffix for one in timed}
     others = [one for one in correct if one not in timed]
-    return all(one.is_skipped and PurePosixPath(one.name).suffix in endings for one in others)
+    # A solution in Python 2 shows that the jury wants Python to pass, and teams have Python 3.
+    lacks_python = _has_python(others) and not _has_python(timed)
+    return all(one.is_skipped for one in others) and not lacks_python
+
+
+def _has_python(solutions: list[Timing]) -> bool:
+    return any(one.name.endswith(".py") for one in solutions)

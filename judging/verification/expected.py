@@ -61,6 +61,11 @@ def fallback_language(promise: str) -> str:
     return str(json.loads(promise).get(FALLBACK, ""))
 
 
+def no_runner_has(language: str) -> str:
+    """Return the note of a solution that is skipped, before or after it was sent in."""
+    return f"no runner has {language}"
+
+
 def has_demands(promise: str) -> bool:
     """Return False for a solution that is only tried."""
     said = json.loads(promise)

@@ -32,6 +32,7 @@ from judging.verification.expected import (
     fallback_language,
     may_lose_points,
     must_pass,
+    no_runner_has,
     not_kept,
     timed_tests,
     tries_both_pythons,
@@ -98,11 +99,7 @@ def _skip_unfit(batch: Verification) -> int:
 def _skip(item: VerificationItem) -> bool:
     """Cancel an item's job. The next step finds the job ended, and gives the item its reason."""
     assert item.job is not None
-    return ended(item.job, by=item.verification.by, reason=_lacking(item.language))
-
-
-def _lacking(language: str) -> str:
-    return f"no runner has {language}"
+    return ended(item.job, by=item.verification.by, reason=no_runner_has(item.language))
 
 
 def _judged(batch: Verification) -> QuerySet[VerificationItem, int]:
@@ -128,7 +125,7 @@ def send_in(item: int) -> bool:
         if not _choose_language(row):
             return False
         if all_lack(row.language, lane=row.verification.lane_id, version=row.verification.version_id):
-            VerificationItem.objects.filter(id=item).update(state=PromiseState.SKIPPED, note=_lacking(row.language))
+            VerificationItem.objects.filter(id=item).update(state=PromiseState.SKIPPED, note=no_runner_has(row.language))
             return True
         receipt = submit_within(_submission(row), actor=row.verification.by)
         VerificationItem.objects.filter(id=item).update(state=PromiseState.SENT, submission=receipt.submission, job=receipt.job)

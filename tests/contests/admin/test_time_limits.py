@@ -264,11 +264,13 @@ def test_a_language_that_no_runner_has_is_skipped_in_either_order(client, runner
     queue.sweep()
 
     Runner.objects.update(tags=[])
-    report_all(box, verdict="Accepted")
+    # It is timed first, and then tried with the limit that this has set.
+    for _ in range(2):
+        report_all(box, verdict="Accepted")
 
-    page = words(client.get(PAGE))
-    assert "Proposed: 4 s" in page
-    assert "no runner has kotlin" in page
+    [row] = rows_of(contest)
+    assert not row.needs_limit
+    assert "no runner has kotlin" in [item.note for item in row.items]
     assert not Job.objects.filter(state="queued").exists()
 
 

@@ -52,6 +52,15 @@ def test_each_solution_bounds_the_limit_on_the_tests_where_it_may_not_time_out(b
 
 
 @pytest.mark.exhaustive
+def test_a_warning_that_the_timed_solution_refutes_does_not_keep_the_limit_from_being_set(bench):
+    bench.add(FAST, settings="limits: {memory: 2}")
+
+    bench.work()
+
+    assert limit() == 1
+
+
+@pytest.mark.exhaustive
 def test_a_proposal_and_each_time_name_the_language(bench, client):
     bench.add({"accepted/a.py": "print(3)", SLOW: IN_C}, settings="")
     bench.work({"accepted/a.py": 0.609})
