@@ -26,6 +26,7 @@ from contests.problems.review import (
     is_open,
     is_solution,
     may_be_correct,
+    with_checker_named,
 )
 from contests.problems.stored_findings import stored_findings
 from judging.models import PromiseState, Result, VerificationItem
@@ -35,6 +36,7 @@ from judging.verification.expected import must_pass
 from runners.agent.errors import JURY_CODE_FAILS
 from runners.agent.rules.finding_kinds import Effect
 from runners.agent.rules.findings import Finding
+from runners.agent.rules.language_table import language_of
 from runners.agent.rules.language_versions import leading_language
 from runners.agent.rules.pythons import PYPY, PYTHONS
 from runners.agent.rules.verdicts import Verdict
@@ -87,6 +89,7 @@ class Review(Evidence):
             return []
         standing = [program.last_verdict for program in self.programs]
         of_trials = findings_of_trial([*filter(None, standing), *self._first_tries], self.guesses)
+        of_trials = [with_checker_named(one, self.statement) for one in of_trials]
         earlier = {one.listed.name for one in self.programs if one.failed_earlier}
         of_trials = [replace(one, text=f"{one.text} {NOT_REPEATED}") if earlier & set(one.files) else one for one in of_trials]
         found = [*findings_on(self.version, self.task), *of_trials, *self._on_given_up(), *failing_by_default(self)]
@@ -223,6 +226,9 @@ class Review(Evidence):
         # Our own copy of the doubted answers always passes there, so it proves nothing.
         if finding.kind == "rival_answer" and self.statement.wants_answers:
             return False
+        if finding.kind == "name of the source":
+            passing = [item for item in self.verdicts if item.found == Verdict.ACCEPTED]
+            return any(_is_renamed_to(item, finding.detail) for item in (*passing, *self._first_tries))
         is_being_tried = any(map(may_be_correct, self._first_tries)) if self.is_listed else bool(self.statement.solutions)
         return is_being_tried or self._has_accepted
 
@@ -235,6 +241,12 @@ class Review(Evidence):
             return True
         results = Result.objects.filter(job__version__in=self.alike, verdict=Verdict.ACCEPTED)
         return results.exclude(job__in=probes.exclude(job=None).values("job")).exists()
+
+
+def _is_renamed_to(item: VerificationItem, name: str) -> bool:
+    """Return True for a solution of one file in the language of `name`. Those in a folder keep their names."""
+    own, wanted = language_of(item.name), language_of(name)
+    return bool(own and wanted and own.family == wanted.family) and may_be_correct(item)
 
 
 def _was_given_up(item: VerificationItem) -> bool:

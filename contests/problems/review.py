@@ -34,9 +34,10 @@ FAILED_SOLUTION = "A solution that should be accepted is not: {files} gets {deta
 WHAT_IS_IT = "Is that starter code, or a generator? If it is a solution, check the tests, and whether they need a checker or a grader."
 WRONG_CONVERSION = "An earlier release converted it wrongly. {detail} The contest's overview offers the remedy."
 UNCOMPILED = "These were tried as solutions, and do not compile: {detail}. Check that none is a grader."
-FIRST_TEXTS = {"none accepted": NONE_ACCEPTED, "failed solution": FAILED_SOLUTION, "uncompiled": UNCOMPILED}
-"""The wordings that early releases stored answers for, by their kinds."""
 ANSWERS_REJECTED = "The checker does not accept the jury's own answers. That is right only if they are mere hints for it."
+ABOUT_CHECKER = {"checker's trial": "{detail}.", "answers rejected": ANSWERS_REJECTED}
+FIRST_TEXTS = {"none accepted": NONE_ACCEPTED, "failed solution": FAILED_SOLUTION, "uncompiled": UNCOMPILED} | ABOUT_CHECKER
+"""The wordings that early releases stored answers for, by their kinds."""
 LACKING_LIBRARY = (
     "Its tests need {}, and have given no verdict yet. If the runners' python3 lacks that, "
     "install it on their machines and restart them. Then try the solutions again, and rejudge."
@@ -130,6 +131,12 @@ def _with_guess(finding: Finding, items: Sequence[VerificationItem], guesses: Gu
     if not accepted and any(map(is_open, candidates)):
         return replace(finding, text=f"{failure} Other files are being tried.", gravity="note")
     return replace(finding, text=f"{failure} {WHAT_IS_IT}")
+
+
+def with_checker_named(finding: Finding, statement: Statement) -> Finding:
+    if finding.kind not in ABOUT_CHECKER or not statement.checker_files:
+        return finding
+    return replace(finding, text=f"{finding.text} Look at {listed([*statement.checker_files])}.")
 
 
 def _as_authors_know(solutions: Iterable[str], guesses: Guesses) -> str:

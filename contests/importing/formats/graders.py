@@ -13,7 +13,7 @@ from contests.importing.formats.programs import COMPILERS, HEADERS, family_of, m
 from contests.importing.formats.source import MAX_TEXT_MB, Source, Unconvertible
 from contests.problems.mistakes import Mistake
 from runners.agent.packages.features import JAVA_STARTER, OUTPUT_FILE, OWN_HEADERS
-from runners.agent.packages.python_2 import STRICT_GRAMMAR
+from runners.agent.packages.python_2 import STRICT_GRAMMAR, has_python_2
 
 GRADER_LANGUAGES = {"c": "C", "cpp": "C++", "java": "Java", "python": "Python"}
 JAVA_ENTRY = "Main.java"
@@ -113,8 +113,8 @@ def _warn_of_syntax_errors(graders: Iterable[Path], source: Source) -> None:
             with path.open("rb") as file, warnings.catch_warnings(action="ignore"):
                 ast.parse(file.read(MAX_TEXT_MB << 20), feature_version=STRICT_GRAMMAR)
         except SyntaxError as error:
-            text = "The grader {files} does not compile as Python 3, "
-            text += "so no program in Python can pass: {detail}"
+            cause = "is written in Python 2" if has_python_2([path]) else "does not compile as Python 3"
+            text = f"The grader {{files}} {cause}, so no program in Python can pass: {{detail}}"
             detail = f"line {error.lineno}: {error.msg:.200}"
             source.warn("broken grader", text, [source.name(path)], detail=detail)
         except ValueError, RecursionError, MemoryError:

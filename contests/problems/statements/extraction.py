@@ -156,17 +156,20 @@ def _with_programs(statement: Statement, package: Any) -> Statement:
             statement = replace(statement, runs_unit_tests=True, own_program="grader")
             return replace(statement, test_libraries=tuple(package.cases[0].flags), unit_tests=_unit_tests(package))
         interactor, checker = metadata.interactive, package.validators or package.static_validator
+        sources = [name for one in package.validators for name in one.recipe.files if language_of(name)]
+        checker_files = [name for name in sources if not name.startswith("assize_")]
         beside = [path for path in sorted(package.root.glob("include/*/**/*")) if path.is_file()]
         included = [path.name for path in beside]
         grader = package.grader or [name for name in included if not _gives_only_streams(name, package.root)]
         statement = replace(statement, has_token=_has_token(package.root), has_hidden_code=bool(package.hidden_code))
     else:
         interactor, checker, grader = package.config.interactor, package.config.checker, package.config.compiled_along
+        checker_files = [checker.source] if checker else []
         included = list(package.config.compiled_along)
         beside = [file_of(package.root, name) for name in included]
     name = "interactor" if interactor else "checker" if checker else "grader" if grader else ""
     statement = replace(statement, included=tuple(dict.fromkeys(included)), secret_files=_secret_files(beside, package.root))
-    return replace(statement, own_program=name, accepts_by_default=bool(checker) and not metadata)
+    return replace(statement, own_program=name, checker_files=tuple(checker_files), accepts_by_default=bool(checker) and not metadata)
 
 
 def _secret_files(included: Sequence[Path | None], root: Path) -> tuple[tuple[str, str], ...]:

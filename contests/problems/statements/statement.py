@@ -106,6 +106,8 @@ class Statement:
     has_partial_points: bool = False
     own_program: str = ""
     """What runners must build of the package: a checker, an interactor or a grader."""
+    checker_files: tuple[str, ...] = ()
+    """The names of its checker's sources. A conversion keeps the author's names."""
     accepts_by_default: bool = False
     """True if its checker accepts by ending with 0, as one made for another system may always do."""
     included: tuple[str, ...] = ()

@@ -2,12 +2,24 @@
 
 import ast
 import warnings
+from collections.abc import Iterable
+from pathlib import Path
 
+MAX_CHARACTERS = 1 << 20
 OLD_BUILTINS = frozenset({"raw_input", "xrange"})
 FALLBACK_NAMES = frozenset({"NameError", "input", "range"})
 """A handler with one of these names is there for Python 3."""
 STRICT_GRAMMAR = (3, 13)
 """The last one that refuses Python 2's `except ValueError, error:`. Later ones take `error` for a second exception."""
+
+
+def has_python_2(sources: Iterable[Path]) -> bool:
+    """Return True if one of these files needs Python 2."""
+    for path in sources:
+        with path.open(encoding="utf-8-sig", errors="replace") as file:
+            if needs_python_2(file.read(MAX_CHARACTERS)):
+                return True
+    return False
 
 
 def needs_python_2(source: str) -> bool:

@@ -78,11 +78,14 @@ def test_a_grader_in_java_may_only_miss_the_teams_class(error, state):
     assert wrong_programs.outcome(name, result, text.encode())[0] == state
 
 
-@pytest.mark.parametrize(("line", "is_warned"), [("print(1)", False), ("print 1", True), ("try: pass\nexcept ValueError, e: pass", True)])
-def test_a_grader_in_python_is_parsed(tmp_path, line, is_warned):
+@pytest.mark.parametrize(
+    ("line", "cause"),
+    [("print(1)", ""), ("print 1", "is written in Python 2"), ("try: pass\nexcept ValueError, e: pass", "does not compile")],
+)
+def test_a_grader_in_python_is_parsed(tmp_path, line, cause):
     _, notes = converted(tmp_path, cms() | {"sol/grader.py": f"import total\n{line}\n"})
 
-    assert ("warning: The grader sol/grader.py does not compile" in notes) is is_warned
+    assert (f"warning: The grader sol/grader.py {cause}" in notes) is bool(cause)
 
 
 @pytest.mark.exhaustive

@@ -15,6 +15,7 @@ from contests.importing.copying import copy_problems
 from contests.models import Activity, Assignment, ContestOptions
 from contests.problems import holds
 from contests.problems.contest_settings import set_time_limit
+from contests.problems.doubts import review_of
 from contests.problems.statements import statement_of
 from contests.situations.settled import Cause, settlement_of
 from judging import queue
@@ -209,11 +210,23 @@ def test_an_accepted_solution_that_fails_holds_the_problem(jury, cup, box):
 
 @pytest.mark.parametrize(("finding", "is_held"), [({"rejects_garbled": False}, True), ({"accepts_nothing": True}, False)])
 def test_a_checker_that_accepts_garbage_holds_and_weak_tests_do_not(jury, cup, box, finding, is_held):
-    send(added(jury, cup, CHECKED))
+    task = added(jury, cup, CHECKED)
+    send(task)
 
     tried(box, "Accepted", checkerTrial={"tests": 2, "rejects_garbled": True} | finding)
 
     assert (claim(box) is None) == is_held
+    assert any("Look at v.py" in one.sentence for one in review_of(task.id).doubts) == is_held
+
+
+@first_in_gate(("solution", "expected"), [("mine.py", "proved"), ("mine.cpp", "doubtful")])
+def test_a_solution_that_passes_in_the_drivers_language_proves_the_name_of_the_source(jury, cup, box, solution, expected):
+    files = {"include/python3/main.py": "import twice, sortedcontainers", f"submissions/accepted/{solution}": ADD}
+    task = added(jury, cup, problem("Sum", "limits: {time_limit: 2}") | files)
+
+    tried(box, "Accepted")
+
+    assert review_of(task.id).state == expected
 
 
 def test_another_time_limit_does_not_end_a_doubt_about_a_wrong_answer(jury, cup, box):

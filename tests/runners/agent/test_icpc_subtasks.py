@@ -193,6 +193,19 @@ def test_grading_that_may_surprise_the_author_is_noted(tmp_path, tests, settings
     assert [one[: len(note)] for one in notes] == ([note] if note else [])
 
 
+def test_a_package_that_sets_up_no_grading_gets_only_a_note(tmp_path):
+    notes = package_of(tmp_path, TWO, {}).notes
+
+    assert [one[:25] for one in notes if "fails one subtask" in one] == ["data/secret: a submission"]
+
+
+@pytest.mark.parametrize(("source", "is_warned"), [("print('AC 1')", False), ("print 'AC 1'", True)])
+def test_a_grader_in_python_2_is_named(tmp_path, source, is_warned):
+    package = package_of(tmp_path, TWO, {"secret": "grading: custom"}, **{"graders/g.py": source})
+
+    assert any(one.startswith("warning: g.py: is written in Python 2") for one in package.notes) == is_warned
+
+
 def legacy_settings(chance):
     verdicts = chance.choice(["worst_error", "first_error", "always_accept", "accept_if_any_accepted"])
     flags = f"{verdicts} {chance.choice(['sum', 'sum', 'min', 'max', 'avg'])} {chance.choice(['', 'ignore_sample'])}"

@@ -15,7 +15,7 @@ from runners.agent.packages.icpc.grading import ALWAYS
 from runners.agent.packages.icpc.package import Package
 from runners.agent.packages.icpc.validators import entry_first
 from runners.agent.packages.output_only import LANGUAGE
-from runners.agent.packages.python_2 import needs_python_2
+from runners.agent.packages.python_2 import has_python_2
 from runners.agent.rules.inferred_limit import EVERY_TEST
 from runners.agent.rules.language_table import find_language, language_of
 from runners.agent.rules.languages import Language
@@ -115,11 +115,6 @@ def usable_pypy(package: Package, over: Mapping[str, Any], available: Container[
     return pypy if not listed or pypy.is_listed(listed) else None
 
 
-def _needs_python_2(files: Mapping[str, Path]) -> bool:
-    sources = [path for name, path in files.items() if language_of(name)]
-    return any(needs_python_2(_beginning(path).decode(errors="replace")) for path in sources)
-
-
 def _timed_tests(promised: Sequence[Demand], matching: Mapping[str, Mapping[str, Any]]) -> tuple[re.Pattern[str], ...]:
     """Return the tests of the rules that permit no time-out. `use_for_time_limit` takes a rule out or in."""
     uses = [said.get(USE_FOR_LIMIT, True) for said in matching.values()]
@@ -184,7 +179,7 @@ def _named_language(matching: Mapping[str, Mapping[str, Any]]) -> Language | Non
 def _language(files: Mapping[str, Path], pypy: Language | None) -> Language | None:
     """By the extensions, if those agree."""
     known = {found.family: found for file in files if (found := language_of(file))}
-    if known.keys() == {"python"} and _needs_python_2(files):
+    if known.keys() == {"python"} and has_python_2(path for name, path in files.items() if language_of(name)):
         return find_language("python2")  # None, unless an operator has added it to the table.
     if pypy and known.keys() == {pypy.family}:
         return pypy

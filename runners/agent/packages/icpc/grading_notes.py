@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 
 from runners.agent.packages.icpc.data import SAMPLE, SECRET
+from runners.agent.packages.icpc.grading import Grading
 from runners.agent.packages.icpc.scoring import Folder
 from runners.agent.rules.findings import warning
 from runners.agent.rules.judgement import Subtask
@@ -21,7 +22,9 @@ def notes_on_grading(root: Folder, subtasks: Sequence[Subtask]) -> list[str]:
             "data/secret: a submission that fails one subtask gets no points at all. "
             "To give it those of the others, set on_reject: continue and the grader flag accept_if_any_accepted"
         )
-        notes.append(warning("all or nothing", text))
+        # Only an author who has set up some grading can have meant another one.
+        has_only_defaults = all(folder.grading == Grading() for folder in deciding)
+        notes.append(text if has_only_defaults else warning("all or nothing", text))
     return notes
 
 

@@ -66,7 +66,9 @@ def possible_names(root: Path, included: Mapping[str, Path], language: Language,
     solutions = [path.name for path in sorted(root.glob("submissions/accepted/**/*")) if language.takes(path.name)]
     solutions = [name for name in dict.fromkeys(solutions) if name not in included]
     if missing:
-        return [name for name in missing if name in solutions] or missing
+        # A solution that passes must have passed under the name that a team's source gets.
+        others = {path.name for path in root.glob("submissions/**/*")}
+        return [name for name in missing if name in solutions] or [name for name in missing if name in others] or missing
     if not has_driver or language.family not in LOADS:
         return usual
     # The driver computes the name. If the jury's solutions have different ones, it takes any.

@@ -25,6 +25,7 @@ from runners.agent.packages.icpc.problem_file import read_problem_file
 from runners.agent.packages.icpc.scoring import Folder, Graders, folders
 from runners.agent.packages.icpc.subtasks import FolderSubtask, pass_fail_subtasks, scoring_subtasks
 from runners.agent.packages.icpc.validators import Validator, read_validators
+from runners.agent.packages.python_2 import has_python_2
 from runners.agent.rules.findings import for_author
 from runners.agent.rules.hidden_code import HiddenCode
 from runners.agent.rules.language_table import names_of_family
@@ -185,6 +186,8 @@ def read_package(root: Path, *, notes: tuple[str, ...] = ()) -> Package:
     )
     grader = _only_program(root / "graders", "grading is custom", reading, needed=tree.asks_for_grader)
     static = _only_program(root / "static_validator", "sources are tested", reading, needed=any(case.is_static for case in cases))
+    for program in filter(None, (*validators, grader, static)):
+        _warn_of_python_2(program, reading)
     declared = read_declared(root, tree, reading)
     hidden_code = read_hidden_code(root, reading) if HIDDEN_CODE in declared.features else {}
     _look_around(root, limits, reading)
@@ -275,6 +278,13 @@ def _only_program(folder: Path, why: str, reading: Reading, *, needed: bool) -> 
     if len(found) != 1:
         reading.fault(f"{folder.name}/", f"{why}, so there must be one program, not {len(found)}")
     return found[0] if found else None
+
+
+def _warn_of_python_2(program: Validator, reading: Reading) -> None:
+    """A trial would only say that the runners could not judge the solutions."""
+    for name, path in program.recipe.files.items():
+        if name.endswith(".py") and has_python_2([path]):
+            reading.warn("checker", name, "is written in Python 2, but runners start it with Python 3. Convert it")
 
 
 def _check_number(found: tuple[Validator, ...], metadata: Metadata, folder: str, reading: Reading) -> None:
