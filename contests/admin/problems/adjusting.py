@@ -77,8 +77,8 @@ class FirstLimitForm(ActionForm):
         super().__init__(*args, **kwargs)
         [listed] = [row for row in rows_of(self.obj.round.activity) if row.task.id == self.obj.id]
         self.needs_limit = listed.needs_limit
-        self.initial["seconds"] = f"{listed.proposal.seconds or USUAL_SECONDS:g}"
-        self.fields["seconds"].help_text = listed.proposal.reason
+        self.initial["seconds"] = f"{listed.chart.proposal.seconds or USUAL_SECONDS:g}"
+        self.fields["seconds"].help_text = listed.chart.proposal.reason
         self.fields["seconds"].widget.attrs["autofocus"] = True
 
     def get_refusal(self) -> str:
