@@ -91,6 +91,7 @@ def rows(files):
         (OWN_TESTS | {"twice.py": STARTER, "maths.py": "# TODO"}, {"twice.py": "starter", "maths.py": "starter"}),
         (OWN_TESTS | {"twice.py": RIGHT, "maths.py": ADD}, {"twice.py": "solution", "maths.py": "solution"}),
         (OWN_TESTS | {"twice.py": STARTER, "maths.py": ADD}, {"twice.py": "starter", "maths.py": "solution?"}),
+        ({"test_all.py": BOTH, "twice.py": STARTER, "maths.py": "def add(a, b): pass"}, {"twice.py": "starter", "maths.py": "starter"}),
         (PLAIN | {"twice.py": "class Double:\n    pass"}, {"twice.py": "starter"}),
         (PLAIN | {"twice.py": RIGHT + "class Odd(Exception):\n    pass"}, {"twice.py": "solution"}),
         (

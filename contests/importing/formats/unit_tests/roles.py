@@ -206,7 +206,7 @@ class Exercise(Reach):
         if target in self.declared[0] or all(target in (one, self._named_after(one, self.imported)) for one in self.programs):
             return True
         # A module with tests of its own can be a given one only beside others that are less finished.
-        if self.is_subject(target) and (self._is_surely_starter(target) or self._are_finished_subjects):
+        if self._are_finished_subjects or (target in self.imported and self._is_surely_starter(target)):
             return True
         is_tested_solution = target in self.imported and Role.SOLUTION in self._versions[target]
         return is_tested_solution or self._has_starter_and_solution(target)
