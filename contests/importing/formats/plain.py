@@ -1,7 +1,7 @@
 """Read a folder of inputs and answers, in which only the names say what the files are."""
 
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from pathlib import Path
 
 from contests.importing.formats.documents import (
@@ -143,6 +143,11 @@ def entries_of(folder: Path) -> tuple[list[Path], list[Path]]:
     return list(filter(Path.is_file, paths)), list(filter(Path.is_dir, paths))
 
 
+def have_input(inputs: Iterable[Path]) -> bool:
+    """Return False if all are empty. A program that reads nothing needs no further test."""
+    return any(beginning(path).strip() for path in inputs)
+
+
 def is_sample(test: Path, root: Path) -> bool:
     """Return True if a test's name or its folder below `root` calls it a sample."""
     return bool(SAMPLE.search(str(test.relative_to(root))))
@@ -172,7 +177,8 @@ def read(source: Source) -> Problem:
     samples = [name for name in tests if SAMPLE.search(name)]
     graders = graders_among(files)
     if len(samples) == len(tests):
-        source.warn("only samples", ONLY_SAMPLES, basis="name")
+        if have_input(test.input for test in tests.values() if test.input):
+            source.warn("only samples", ONLY_SAMPLES, basis="name")
         samples = []
     source.notes.append(
         f"Shown to teams as samples, because of their names: {listed(samples)}."

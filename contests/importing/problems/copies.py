@@ -251,7 +251,8 @@ def _doubt_only_samples(places: list[Place]) -> None:
 def _has_only_samples(place: Place) -> bool:
     if place.is_package or place.entry.file or not place.tests:
         return False
-    return all(plain.is_sample(given, place.folder) for given, _ in place.tests)
+    inputs = [given for given, _ in place.tests]
+    return all(plain.is_sample(given, place.folder) for given in inputs) and plain.have_input(inputs)
 
 
 def _may_be_more(place: Place, original: Place) -> bool:

@@ -183,7 +183,10 @@ def join_statements(places: list[Place], documents: Files, workspace: Workspace)
     """Give a problem without a document the one that bears its name, such as `tex/sum.tex`."""
     public = [(path, file) for path, file in documents if not SECRET_TEXT.search(str(path))]
     files = [file for _, file in documents]
-    for place, namesakes in files_by_owner(public, places).items():
+    for place, fitting in files_by_owner(public, places).items():
+        certain = [one for one in fitting if one.is_certain]
+        # Beside `1-2.md`, the documents that share only the number 1 with the problem `1-2` are no rivals.
+        namesakes = certain if any(one.path.stem == place.folder.name for one in certain) else fitting
         if place.has_document or len(namesakes) > MAX_COMPARED:
             continue
         if found := _statement_among(namesakes):

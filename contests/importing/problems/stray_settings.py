@@ -15,6 +15,9 @@ RULE = re.compile(
     r"(?:limit|timeout|memory|scor|point|subtask)\w{0,20}[\"']? ?[:=][ \t\"'\[]{0,9}[0-9]+",
     re.IGNORECASE,
 )
+ABOUT_POINTS = re.compile(r"scor|point|subtask", re.IGNORECASE)
+"""Such rules change nothing in a contest that counts no points."""
+
 WORD = re.compile(r"[\w+-]+")
 MAX_DEPTH = 2
 """How deep such a file can lie below the contest's folder, as in `config/problems.json`."""
@@ -35,6 +38,8 @@ def warn_of_stray_settings(places: list[Place], settings: Files) -> None:
         above = set(place.path.parents)
         near = [path for path in words if above.intersection(path.parents[:MAX_DEPTH])]
         unread = [path for path in near if path.name != place.entry.file]
-        names = [str(path) for path in unread if place.folder.name in words[path]]
-        if names:
-            place.notes.append(warning("stray settings", STRAY_SETTINGS, names, basis="text"))
+        paths = [path for path in unread if place.folder.name in words[path]]
+        if paths:
+            rules = [rule for path in paths for rule in RULE.findall(texts[path])]
+            kind = "unread points" if all(map(ABOUT_POINTS.match, rules)) else "stray settings"
+            place.notes.append(warning(kind, STRAY_SETTINGS, map(str, paths), basis="text"))

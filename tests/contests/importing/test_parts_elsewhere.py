@@ -14,6 +14,7 @@ from contests.importing.problems.own_limits import add_stated_limits
 from contests.importing.problems.preparing import copy_of, prepare
 from contests.importing.problems.unpacking import Usage
 from runners.agent.packages.icpc.package import read_package
+from runners.agent.rules.findings import finding_of
 from tests.support.problems.dropping import archive, under
 from tests.support.problems.foreign_problems import (
     cms,
@@ -91,6 +92,31 @@ def test_a_translation_does_not_hide_the_statement():
     found = candidates(under("A", SUM) | under("B", MAX) | texts)
 
     assert found["A"][1] == "texts/A.md is taken as its statement."
+
+
+def test_a_document_with_the_problems_own_name_goes_before_those_that_share_its_number():
+    texts = {f"texts/1-{at}.md": STATEMENT for at in range(1, 4)}
+
+    found = candidates(under("1-2", SUM) | under("2-1", MAX) | texts)
+
+    assert found["1-2"][1] == "texts/1-2.md is taken as its statement."
+
+
+@pytest.mark.parametrize(("rule", "kind"), [("score: 10", "unread points"), ("score: 10, time_limit: 2", "stray settings")])
+def test_a_stray_file_with_only_points_matters_only_where_points_count(rule, kind):
+    files = under("sum", SUM) | under("max", MAX) | {"round.yml": f"sum: {{{rule}}}"}
+
+    with Search().readings_of(io.BytesIO(archive(files)), name="cup.zip") as readings:
+        assert [finding_of(note).kind for one in readings.best() for note in one.notes] == [kind]
+
+
+@pytest.mark.parametrize(("given", "is_asked"), [("\n", False), ("1\n", True)])
+def test_a_problem_without_input_needs_no_test_beside_its_sample(tmp_path, given, is_asked):
+    files = {"sample1.in": given, "sample1.out": "Hello"}
+
+    with Search().readings_of(io.BytesIO(archive(under("hello", files) | under("sum", SUM))), name="cup.zip") as readings:
+        assert readings.has_doubt is is_asked
+    assert ("named as samples" in converted(tmp_path, files)[1]) is is_asked
 
 
 def test_each_day_keeps_its_own_statement():
