@@ -6,7 +6,7 @@ from uuid import UUID
 from django.db.models import F
 
 from contests.models import Activity, Assignment, Participant, SubmissionKind
-from contests.standings.on_record import score_text
+from contests.standings.published_values import score_text
 from judging.text import instant
 
 Rows = list[dict[str, object]]

@@ -10,11 +10,12 @@ from contests.models import Activity, ManualGrade, Participant, disqualification
 from contests.publishing.results import Rows
 from contests.scoreboard.board import assignments_of
 from contests.scoreboard.facts import present_points, version_points
+from contests.standings.comparisons import SHOWN_TEXTS
 from contests.standings.compute import Scoring
-from contests.standings.on_record import SHOWN_TEXTS, grade_member, version_member, worth_member
 from contests.standings.personal import late_rule, personal_rule
 from contests.standings.points import as_configured
 from contests.standings.published import VERSION, problem_of, subtasks_in
+from contests.standings.published_values import grade_member, version_member, worth_member
 from contests.visibility.access import clock_start
 from judging.json_documents import read_object
 from judging.ledger.records import canonical

@@ -6,6 +6,7 @@
 - Places, and who solved a problem first: `compute.py`.
 - How many points a teacher's grade gives, and what excusing a pupil does: `team_row` in
   `compute.py`. The possible points are computed in `contests/situations/scores.py`.
+- How a published document is checked: `check.py`, then `comparisons.py`.
 - A team's own deadline, and whether a part of a contest is over for every team: `timetable.py`.
 """
 

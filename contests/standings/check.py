@@ -8,15 +8,8 @@ from typing import Any
 
 from contests.standings import anchored, members, since
 from contests.standings.anchored import Published
-from contests.standings.on_record import (
-    Fact,
-    facts_of_contest,
-    facts_of_versions,
-    own_judge_since,
-    problem_of_lane,
-    recorded_worth,
-    unproved_versions,
-)
+from contests.standings.comparisons import Comparison, compare_contest, compare_versions, unproved_versions
+from contests.standings.on_record import own_judge_since, problem_of_lane, recorded_worth
 from contests.standings.personal import recorded_timetable
 from contests.standings.points import Adding, Measure, add_in_order, add_points, format_points
 from contests.standings.possible import require_possible_points
@@ -41,10 +34,10 @@ def check(document: Document, ledger: Ledger, reports: Reports) -> Reservations:
     published = anchored.find_publication(document, ledger)
     proved = ledger.proved(published.anchored)
     anchored.require_version(document, ledger, published)
-    _require(facts_of_contest(document, proved.rows))
+    _require(compare_contest(document, proved.rows))
     _require_results(document, proved, reports)
     if document["version"] >= anchored.WITH_FACTS:
-        _require(facts_of_versions(document, proved.rows, proved.facts))
+        _require(compare_versions(document, proved.rows, proved.facts))
     require_possible_points(document)
     _require_ranking(document)
     members.require_members(document)
@@ -76,13 +69,13 @@ def _reservations(document: Document, ledger: Ledger, published: Published, prov
     return found
 
 
-def _require(facts: Iterator[Fact], *, about: str = "") -> None:
+def _require(facts: Iterator[Comparison], *, about: str = "") -> None:
     for name, published, true in facts:
         if published != true:
             raise Difference(f"{about}{name} is published as {published}; the ledger has {true}")
 
 
-def require_of_result(result: Document, facts: Iterator[Fact]) -> None:
+def require_of_result(result: Document, facts: Iterator[Comparison]) -> None:
     """Raise Difference at the first fact of a result in which document and ledger disagree."""
     _require(facts, about=f"{result['name']}'s submission {result['submission']}: ")
 
@@ -104,7 +97,7 @@ def _require_results(document: Document, proved: Proved, reports: Reports) -> No
     _require_order(document)
 
 
-def _facts_of_sending(result: Document, sent: Document, *, problem: str | None, name: str | None) -> Iterator[Fact]:
+def _facts_of_sending(result: Document, sent: Document, *, problem: str | None, name: str | None) -> Iterator[Comparison]:
     yield "the team", result["participant"], sent["author"]
     yield "the team's name", result["name"], name
     yield "the problem", problem_of(result), problem
@@ -113,7 +106,7 @@ def _facts_of_sending(result: Document, sent: Document, *, problem: str | None, 
     yield "whether it counts", result["counts"], sent["excluded_at"] is None
 
 
-def _facts_of_verdict(document: Document, result: Document, proved: Proved) -> Iterator[Fact]:
+def _facts_of_verdict(document: Document, result: Document, proved: Proved) -> Iterator[Comparison]:
     true = proved.counting_verdict(result["submission"])
     yield "whether the verdict was set by hand", result.get("byHand", False), true.by_hand
     if "job" not in result and not true.by_hand:

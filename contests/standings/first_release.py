@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from contests.standings import anchored, members
 from contests.standings.anchored import Published
 from contests.standings.check import Reservations, require_of_result
-from contests.standings.on_record import Fact
+from contests.standings.comparisons import Comparison
 from contests.standings.proved import Difference, Ledger, Proved, rows_of
 from contests.standings.published import Document, moment
 from judging.ledger.replay import format_1
@@ -39,7 +39,7 @@ def _contest_of(document: Document, ledger: Ledger) -> str:
     return anchored.find_contest(document, ledger)
 
 
-def _facts(result: Document, proved: Proved, upgraded: Proved) -> Iterator[Fact]:
+def _facts(result: Document, proved: Proved, upgraded: Proved) -> Iterator[Comparison]:
     judged = proved.judgements.get(result.get("job", ""))
     yield "the verdict", result.get("verdict"), judged and judged.verdict
     yield "the score", result.get("score"), judged and judged.score

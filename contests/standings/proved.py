@@ -8,7 +8,8 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from contests.standings.on_record import Rows, score_text
+from contests.standings.on_record import Rows
+from contests.standings.published_values import score_text
 from judging.ledger.records import Record
 from judging.ledger.replay import Judgement, State, replay, settled
 from judging.ledger.replay.export_file import LEDGER, REPORT, UNSEEN, read_record, read_sealed

@@ -4,7 +4,7 @@ import json
 import math
 from collections.abc import Iterator, Mapping, Sequence
 
-from contests.standings.on_record import Fact
+from contests.standings.comparisons import Comparison
 from contests.standings.points import TOLERANCE, VersionPoints, add_points, identify_subtasks
 from contests.standings.published import Document, facts_in, problem_of, subtasks_in
 from judging.ledger.records import documents_digest
@@ -40,7 +40,7 @@ def _is_only_split(points: Sequence[float], score: float, facts: VersionPoints |
     return None not in bounds and math.isclose(score, add_points(filter(None, bounds)), abs_tol=TOLERANCE)
 
 
-def facts_of_subtasks(document: Document, judgement: Judgement, report: Mapping[str, str]) -> Iterator[Fact]:
+def facts_of_subtasks(document: Document, judgement: Judgement, report: Mapping[str, str]) -> Iterator[Comparison]:
     """Yield a report beside the ledger's digest of it, and the published points of its subtasks beside its own."""
     yield "the digest of the report", documents_digest(**report), judgement.documents
     reported = subtasks_in(json.loads(report["props"] or "{}"))

@@ -75,7 +75,7 @@ def later_changes(ledger: Ledger, published: Published, *, version: int) -> Iter
         yield f"for {judged} of the submissions another job counts since these results were published"
     if moved := len(listed.keys() ^ latest.keys()) + sum(listed[key].counts != latest[key].counts for key in kept):
         yield f"{many(moved, 'submission')} began or ceased to count since these results were published"
-    is_rescaled = scaled_lanes(before.rows, version=version) != scaled_lanes(after.rows, version=version)
+    is_rescaled = scaled_lanes(before.rows, format_version=version) != scaled_lanes(after.rows, format_version=version)
     # That the upgrade records a worth changes no points.
     has_other_worth = any(after.rows["earlier_worth"].get(key) != row for key, row in before.rows["earlier_worth"].items())
     if is_rescaled or has_other_worth or any(before.rows[table] != after.rows[table] for table in RULING_TABLES):

@@ -4,7 +4,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from contests.standings import on_record, points
+from contests.standings import comparisons, on_record, points, published_values
 from contests.standings.compute import MINUTE, Rules, Scoring, Submission, Team, standings
 from contests.standings.points import Judged, Problem, Subtask, VersionPoints
 
@@ -132,7 +132,7 @@ def test_each_lane_has_its_own_recorded_worth_and_own_judge():
     both = {"1": row("a", None, 2036, "true", "false"), "2": row("b", "60", 2037, "false", "true")}
     rows = {"earlier_worth": both, "own_judge": both}
 
-    members = [on_record.worth_member(on_record.recorded_worth(rows, lane)) for lane in "ab"]
+    members = [published_values.worth_member(on_record.recorded_worth(rows, lane)) for lane in "ab"]
 
     values = [list(member.values())[1:] for member in members]
     assert values == [[None, "30.0", True, False], ["60.0", "30.0", False, True]]
@@ -156,4 +156,4 @@ def test_the_present_version_is_the_pinned_or_else_the_newest(pinned, published,
     facts = {"p": {"tenth": {"number": "10"}, "ninth": {"number": "9"}}}
     document = {"problems": [{"id": "1/A", "version": published}]}
 
-    assert list(on_record.unproved_versions(document, rows, facts)) == unproved
+    assert list(comparisons.unproved_versions(document, rows, facts)) == unproved
