@@ -15,7 +15,8 @@ from config.shared.limit import Limit
 from contests.errors import ContestHasBegun, PackageRefused, RosterMoved, SentOutside, TimesRefused
 from contests.importing import participant_import
 from contests.importing.contest_package import ContestPackage
-from contests.importing.contest_problems import ContestProblems, use_problem
+from contests.importing.contest_problems.applying import use_problem
+from contests.importing.contest_problems.entries import ContestProblems
 from contests.importing.contest_rules import ContestRules
 from contests.importing.own_settings import save_own_settings
 from contests.importing.teams.lines import Line, lines_of

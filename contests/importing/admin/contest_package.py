@@ -18,7 +18,7 @@ from contests.errors import PackageRefused
 from contests.importing import import_contest
 from contests.importing.admin.drop_reports import import_address, progress_of
 from contests.importing.contest_package import SALT
-from contests.importing.contest_problems import typed_work_in_danger
+from contests.importing.contest_problems.applying import typed_work_in_danger
 from contests.importing.drops import receiving, states
 from contests.importing.drops.contest_reading import ContestReading, faults_of, reading_of, refuse_faults
 from contests.importing.drops.running import import_now

@@ -10,7 +10,8 @@ import msgspec
 from contests.errors import PackageRefused
 from contests.importing import import_contest
 from contests.importing.contest_package import ContestPackage, contest_file, read_contest
-from contests.importing.contest_problems import ContestProblems, PreparedProblem, prepare_problems
+from contests.importing.contest_problems.entries import ContestProblems, PreparedProblem
+from contests.importing.contest_problems.preparing import prepare_problems
 from contests.importing.drops import states
 from contests.importing.drops.problem_import import permitted_user
 from contests.importing.problems import unpacked

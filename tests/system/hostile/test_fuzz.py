@@ -19,7 +19,7 @@ from config.operations.backup.archive import verified
 from contests.errors import PackageRefused
 from contests.features.contest_api.archives import unzipped
 from contests.importing import contest_package, import_contest, participant_import
-from contests.importing.contest_problems import prepare_problems
+from contests.importing.contest_problems.preparing import prepare_problems
 from contests.importing.problems import State, drop, unpacked
 from contests.importing.teams.files import read_files
 from judging.errors import Refusal
