@@ -14,7 +14,7 @@ from typing import Any, NamedTuple, cast
 from config.operations.server.mass_writing import write_to_all
 from config.operations.server.server_sent import Connection, State, Update, Version
 from contests.site.live.own_parts import OwnParts
-from contests.site.live.page import PageState
+from contests.site.live.page_state import PageState
 from contests.site.live.subscription import Subscription
 from contests.site.live.watch import MOST_TEAMS_A_POLL, BoardPageKey, ContestWatch, Poll
 from judging.errors import Refusal

@@ -8,7 +8,8 @@ from django.urls import reverse
 from django.utils.html import format_html
 from django.utils.translation import get_language
 
-from contests.site.live.fingerprints import STORED, Own, features_fingerprint, own_fingerprint, setup_fingerprint
+from contests.site.live.change_markers import TeamMarkers
+from contests.site.live.fingerprints import MARKERS, features_fingerprint, own_fingerprint, setup_fingerprint
 from contests.site.live.subscription import PageKind, board_parameters
 
 register = template.Library()
@@ -38,9 +39,9 @@ def stream(context: Any) -> str:
     if viewer.part_id:
         parameters["part"] = viewer.part_id
     setup = own = features = ""
-    if stored := request.META.get(STORED):
-        setup = setup_fingerprint(viewer, stored.setup)
-        rows = stored.own.get(request.user.pk, Own())
+    if markers := request.META.get(MARKERS):
+        setup = setup_fingerprint(viewer, markers.setup)
+        rows = markers.teams.get(request.user.pk, TeamMarkers())
         own = own_fingerprint(viewer, rows)
         features = features_fingerprint(rows)
     return format_html(

@@ -19,13 +19,16 @@ from config.shared.prepared import InArray, Parameter, prepared
 from contests.models import Activity, Participant
 from contests.registry import NEWS
 from contests.site.board_pages import HALL_COLUMN, hall_page, page_for
-from contests.site.live.fingerprints import Own, Stored, read_stored
+from contests.site.live.change_markers import ChangeMarkers, TeamMarkers, read_markers
 from contests.site.live.memo import Memo
 from contests.site.live.own_parts import OwnParts
-from contests.site.live.page import OwnFacts, PageRenderer, PageState
+from contests.site.live.page import changed_submissions, state_of
+from contests.site.live.page_state import PageState
+from contests.site.live.part_renderer import PartRenderer
 from contests.site.live.rows import RenderedRows, RowsState
 from contests.site.live.snapshot import Moment, Snapshot, read_moment
 from contests.site.live.subscription import PageKind, Subscription, parsed
+from contests.site.live.team_parts import OwnFacts
 from contests.site.scoreboard import has_table
 from contests.visibility.access import Access, Role
 
@@ -105,11 +108,11 @@ class ContestWatch:
             return Poll()
         # An urgent poll is about submissions. The news can wait for the next regular one.
         with_news = is_regular or has_new_readers or not self._checked.keys() >= set(urgent)
-        stored = read_stored(self._slug, {wanted.reader.account for wanted in islice(urgent, most_teams)})
+        markers = read_markers(self._slug, {wanted.reader.account for wanted in islice(urgent, most_teams)})
         contest = next(iter(_contests(self._slug)), None)
         if contest is None:
             return Poll(refused=set(subscriptions))
-        snapshot = Snapshot(contest, stored.setup, moment)
+        snapshot = Snapshot(contest, markers.setup, moment)
         self._memo.clean()
         looked_at = subscriptions if is_regular else urgent
         found = Poll(refused={wanted for wanted in looked_at if not _is_allowed(wanted, snapshot)})
@@ -125,7 +128,7 @@ class ContestWatch:
             self._checked = {wanted: self._checked[wanted] for wanted in allowed if wanted in self._checked}
         due = self._due(allowed, urgent, snapshot, most_teams)
         of_teams = [wanted for wanted in due if wanted.reader.team]
-        teams = self._own_facts(of_teams, snapshot, stored, with_news=with_news)
+        teams = self._own_facts(of_teams, snapshot, markers, with_news=with_news)
         # The scoreboard is read last, so that it is as new as can be when it is sent.
         if is_regular:
             self._add_rows(found, allowed, snapshot)
@@ -211,16 +214,18 @@ class ContestWatch:
             if wanted.reader.team and own is None:
                 found.refused.add(wanted)
                 continue
-            renderer = PageRenderer(wanted, snapshot, own, memo=self._memo, once=once)
+            audience = snapshot.audience(wanted.reader, wanted.part)
+            viewer = snapshot.viewer_as(own.team, audience) if own else audience.viewer
+            page = PartRenderer(wanted, snapshot, audience, viewer, self._memo, once)
             try:
                 with override(wanted.language):
-                    state = renderer.state()
+                    state = state_of(page, own)
             except Http404:
                 found.refused.add(wanted)
                 continue
             if own:
                 earlier = self._checked.get(wanted)
-                if render := renderer.own_parts(state, earlier.state if earlier else None):
+                if render := changed_submissions(page, state, earlier.state if earlier else None):
                     found.own_parts[wanted] = render
                 state = self._note_check(wanted, state, own, snapshot)
             found.pages[wanted] = state
@@ -251,16 +256,16 @@ class ContestWatch:
         self,
         subscriptions: list[Subscription],
         snapshot: Snapshot,
-        stored: Stored,
+        markers: ChangeMarkers,
         *,
         with_news: bool,
     ) -> dict[Subscription, OwnFacts]:
-        """Read these pages' teams, of which `stored` may have some. One that was removed is left out."""
+        """Read these pages' teams, of which `markers` may have some. One that was removed is left out."""
         if not subscriptions:
             return {}
         readers = {wanted.reader.team: wanted.reader.account for wanted in subscriptions}
-        if not stored.own.keys() >= set(readers.values()):
-            stored = read_stored(self._slug, readers.values())
+        if not markers.teams.keys() >= set(readers.values()):
+            markers = read_markers(self._slug, readers.values())
             snapshot.forget_boards()
         teams = {str(team.id): team for team in _teams(snapshot.contest.id, [UUID(team) for team in readers])}
         news = None
@@ -270,7 +275,7 @@ class ContestWatch:
         for wanted in subscriptions:
             team, account = wanted.reader.team, wanted.reader.account
             if team in teams and teams[team].user_id == account:
-                found[wanted] = OwnFacts(teams[team], stored.own.get(account, Own()), news)
+                found[wanted] = OwnFacts(teams[team], markers.teams.get(account, TeamMarkers()), news)
         return found
 
 

@@ -43,7 +43,7 @@ const liveParts = (() => {
   // Return false if the part was left alone, because the reader is writing in it.
   function update(node, fresh) {
     if ([...node.querySelectorAll("textarea")].some((field) => field.value !== field.defaultValue)) return false;
-    // A stream renders a form once for many teams (contests/site/live/page.py).
+    // A stream renders a form once for many teams (contests/site/live/part_renderer.py).
     const token = document.querySelector("[name=csrfmiddlewaretoken]:not([value=of-the-page])")?.value;
     for (const field of fresh.querySelectorAll("[name=csrfmiddlewaretoken][value=of-the-page]")) field.value = token;
     document.dispatchEvent(new CustomEvent("assize:arriving", { detail: fresh }));

@@ -20,7 +20,7 @@ from contests.models import Clarification, Participant
 from contests.serving import page_streams, watched_contest
 from contests.serving.page_streams import CROWD, MOST_OF_A_TEAM
 from contests.site.live.own_parts import OwnParts
-from contests.site.live.page import PageState
+from contests.site.live.page_state import PageState
 from contests.site.live.rows import RowsState
 from contests.site.live.subscription import PageKind, Reader, Subscription
 from contests.site.live.watch import ContestWatch, Poll

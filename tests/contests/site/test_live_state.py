@@ -15,7 +15,7 @@ from contests.models import Assignment, Clarification, ContestOptions, Disqualif
 from contests.models.comments import LineComment
 from contests.site import board_pages
 from contests.site.live import rows, watch
-from contests.site.live.fingerprints import read_stored
+from contests.site.live.change_markers import read_markers
 from contests.site.live.subscription import PageKind, Reader, Subscription
 from contests.standings.compute import Scoring
 from contests.visibility.access import Feedback, Role
@@ -284,7 +284,7 @@ def test_the_fingerprints_statement_keeps_its_plan(cup):
 
     def plans_after_six_calls():
         for accounts in [[], [cup.ravens.user_id]] * 3:
-            read_stored("cup", accounts)
+            read_markers("cup", accounts)
         columns = "name, custom_plans, generic_plans"
         return first_row(f"SELECT {columns} FROM pg_prepared_statements WHERE statement LIKE '%AS setup%'")
 

@@ -159,14 +159,14 @@ def test_a_verdict_in_the_middle_of_a_poll_is_in_all_lists(cup, pages, monkeypat
     # For this page, the poll reads the scoreboard before the teams.
     pages.add("/scoreboard?group=north")
     pages.poll()
-    read_stored = watch.read_stored
+    read_markers = watch.read_markers
 
     def judge_first(slug, accounts):
         if accounts:
             cup.judged(cup.ravens, "Accepted")
-        return read_stored(slug, accounts)
+        return read_markers(slug, accounts)
 
-    monkeypatch.setattr(watch, "read_stored", judge_first)
+    monkeypatch.setattr(watch, "read_markers", judge_first)
     pages.poll(urgent=())
 
     assert "Solved" in own.own_parts["problems"]

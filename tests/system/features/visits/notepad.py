@@ -11,7 +11,7 @@ from django.core.management import call_command
 from django.utils import timezone
 
 from contests.serving.newcomers import newcomers
-from contests.site.live.fingerprints import read_stored
+from contests.site.live.change_markers import read_markers
 from contests.submissions.erase import erase_participant, reset_rehearsal
 from tests import factories
 from tests.system.features.visits.cup import team_in_a_contest
@@ -31,12 +31,12 @@ def is_newcomer():
 assert 'href="/contests/cup/notepad"' in browser.get("/contests/cup").content.decode()
 assert browser.get("/contests/cup/notepad").status_code == 200
 assert is_newcomer()
-before = read_stored("cup", [team.user_id])
+before = read_markers("cup", [team.user_id])
 
 write("Try <b>")
 assert "Try &lt;b&gt;" in browser.get("/contests/cup").content.decode()
 assert not is_newcomer()
-assert read_stored("cup", [team.user_id]).own != before.own
+assert read_markers("cup", [team.user_id]).teams != before.teams
 
 Note.objects.update(written_at=timezone.now() - timedelta(days=31))
 write("New")
