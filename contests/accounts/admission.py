@@ -138,17 +138,32 @@ def decide(contest: Activity, *, admitted: Collection[str], turned_away: Collect
     Whoever is turned away can still be let in. A team keeps its place and its work.
     """
     Activity.objects.select_for_update(no_key=True).get(id=contest.id)
-    for one in applicants_of(contest):
-        if one.id not in admitted and one.id not in turned_away:
-            continue
-        if one.team:
-            admission = Admission.ADMITTED if one.id in admitted else Admission.TURNED_AWAY
-            UnlistedTeam.objects.filter(team=one.team).update(admission=admission)
-            continue
-        if one.id in admitted:
-            is_taken = contest.participants.filter(name__iexact=one.name).exists()
-            name = f"{one.name[:40]} ({one.account.username})" if is_taken else one.name
-            UnlistedTeam.objects.create(team=place(contest, one.account, name=name), admission=Admission.ADMITTED)
-            contest.join_requests.filter(user=one.account).delete()
-        else:
-            contest.join_requests.filter(user=one.account).update(is_turned_away=True)
+    applicants = applicants_of(contest)
+    welcome = [one for one in applicants if one.id in admitted]
+    refused = [one for one in applicants if one.id in turned_away and one.id not in admitted]
+    for chosen, admission in (welcome, Admission.ADMITTED), (refused, Admission.TURNED_AWAY):
+        teams = [one.team for one in chosen if one.team]
+        UnlistedTeam.objects.filter(team__in=teams).update(admission=admission)
+
+    waiting = [one.account for one in refused if not one.team]
+    contest.join_requests.filter(user__in=waiting).update(is_turned_away=True)
+    _give_places(contest, [one for one in welcome if not one.team])
+
+
+def _give_places(contest: Activity, applicants: list[Applicant]) -> None:
+    """Make teams of accounts that have asked to join. The caller has the contest's lock."""
+    last = contest.participants.aggregate(last=Max("number", default=0))["last"]
+    taken = set(map(str.upper, contest.participants.values_list("name", flat=True)))
+    now = database_now()
+    teams = []
+    for number, one in enumerate(applicants, start=last + 1):
+        name = one.name
+        if name.upper() in taken:
+            name = f"{name[:40]} ({one.account.username})"
+        taken.add(name.upper())
+        teams.append(
+            Participant(activity=contest, user=one.account, name=name, number=number, joined_at=now),
+        )
+    Participant.objects.bulk_create(teams)
+    UnlistedTeam.objects.bulk_create(UnlistedTeam(team=team, admission=Admission.ADMITTED) for team in teams)
+    contest.join_requests.filter(user__in=[one.account for one in applicants]).delete()

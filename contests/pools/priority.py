@@ -1,11 +1,9 @@
 """Give a contest another priority, with its open jobs and runs."""
 
-from contextlib import suppress
-
 from contests.models import Activity
 from contests.models.problems import LANES_OF_A_PART
 from judging import queue
-from judging.errors import JobStateWrong, MalformedRequest, NotFound
+from judging.errors import MalformedRequest
 from judging.models import Job, Lane
 from judging.rules.states import OPEN, JobState, Priority
 from judging.transactions import one_transaction
@@ -21,9 +19,7 @@ def prioritise_contest(contest: Activity, priority: Priority, *, by: str, reason
     jobs = jobs.exclude(submission__jobs__state=JobState.COMPLETED)
 
     def move_jobs() -> None:
-        for job in jobs.order_by("place").values_list("id", flat=True):
-            with suppress(JobStateWrong, NotFound):
-                queue.prioritise(job, priority, by=by, reason=reason)
+        queue.prioritise_all(jobs.values_list("id", flat=True), priority, by=by, reason=reason)
 
     # First, so that a repeat finishes what a crash has cut off. Then again, for the jobs that came meanwhile.
     move_jobs()

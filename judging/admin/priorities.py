@@ -18,7 +18,6 @@ from config.shared.admin.options import BaseAdmin
 from config.shared.admin.receipts import note_saved
 from config.shared.signing import actor
 from judging import queue
-from judging.errors import JobStateWrong, NotFound
 from judging.models import Job
 from judging.models.submissions import PRIORITIES
 from judging.rules.states import OPEN, Priority
@@ -78,13 +77,7 @@ class PriorityOfManyForm(PriorityForm):
 
 def move_all(jobs: Sequence[UUID], priority: Priority, *, by: str, reason: str) -> str:
     """Put each of these that is open into a class; in words, how many were and how many it was too late for."""
-    moved = 0
-    for job in jobs:
-        try:
-            queue.prioritise(job, priority, by=by, reason=reason)
-            moved += 1
-        except JobStateWrong, NotFound:
-            continue
+    moved = queue.prioritise_all(jobs, priority, by=by, reason=reason)
     late = f" {len(jobs) - moved} skipped: already finished." if moved < len(jobs) else ""
     jobs_have = "1 job has" if moved == 1 else f"{moved} jobs have"
     return f"{jobs_have} the priority {priority.name.lower()} now.{late}"

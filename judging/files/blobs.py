@@ -6,7 +6,7 @@ import hashlib
 import os
 import shutil
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from datetime import datetime
 from pathlib import Path
@@ -38,6 +38,11 @@ It is shared, because requests store their files in any order, and would otherwi
 Two that store the same content write the same bytes.
 """
 LOCK_TO_REMOVE = "SELECT pg_advisory_xact_lock(%s::bigint)"
+_LOCK_IF_FREE = "SELECT key FROM unnest(%s::bigint[]) key WHERE pg_try_advisory_xact_lock(key)"
+AT_ONCE = 100
+"""This many files are removed in one transaction."""
+LOCKED_SECONDS = 0.02
+"""A slow storage gets fewer at once, because a submission with the same content would wait."""
 
 
 def blob_name(sha256: str) -> str:
@@ -133,14 +138,34 @@ def overwrite(name: str, content: File) -> None:
     sync_folder(path.parent)
 
 
-def remove_unless_referred_to(sha256: str) -> None:
-    """Remove content without rows. Its rows are gone for good by now, or a crash here could leave one without content."""
-    with one_transaction():
-        with prepared_cursor() as cursor:
-            cursor.execute(LOCK_TO_REMOVE, [lock_key(sha256)])
-        if not StoredFile.objects.filter(sha256=sha256).exists():
-            with storage():
-                default_storage.delete(blob_name(sha256))
+def remove_unless_referred_to(left: set[str]) -> None:
+    """Remove the content with these digests, unless it has rows. Raises StorageUnavailable.
+
+    Each digest that is done is taken out of `left`. The caller must have committed the deletion of
+    the rows, or a crash here could leave a row without content.
+    """
+    while left:
+        with one_transaction():
+            locked = _lock_to_remove(sorted(left)[:AT_ONCE])
+            rows = StoredFile.objects.filter(sha256__in=locked)
+            left -= set(rows.values_list("sha256", flat=True))
+            until = monotonic() + LOCKED_SECONDS
+            for sha256 in left.intersection(locked):
+                with storage():
+                    default_storage.delete(blob_name(sha256))
+                left.remove(sha256)
+                if monotonic() > until:
+                    break
+
+
+def _lock_to_remove(digests: Sequence[str]) -> list[str]:
+    """Lock the first content, and all others that are free. Waiting for those could deadlock."""
+    keys = list(map(lock_key, digests))
+    with prepared_cursor() as cursor:
+        cursor.execute(LOCK_TO_REMOVE, [keys[0]])
+        cursor.execute(_LOCK_IF_FREE, [keys])
+        free = {key for (key,) in cursor.fetchall()}
+    return [sha256 for sha256 in digests if lock_key(sha256) in free]
 
 
 def lock_key(sha256: str) -> int:

@@ -1,17 +1,19 @@
 """Remove files without a reference, and unfinished drafts."""
 
 import time
+from collections.abc import Sequence
 from contextlib import suppress
 from datetime import timedelta
+from itertools import batched
 from typing import Any
 from uuid import UUID
 
 from django.conf import settings
-from django.db.models import Exists, ForeignObjectRel, OuterRef, ProtectedError, QuerySet
+from django.db.models import Exists, ForeignObjectRel, OuterRef, QuerySet
 
 from config.shared.database import Clock
 from judging.errors import StorageUnavailable
-from judging.files.blobs import remove_unless_referred_to
+from judging.files.blobs import AT_ONCE, remove_unless_referred_to
 from judging.files.presence import require_storage
 from judging.files.uploads import drafts_folder
 from judging.models import ImageBlob, StoredFile
@@ -28,7 +30,7 @@ def collect_unattached(*, looking_back: timedelta | None = None) -> int:
     unattached = _unreferred_to().filter(created_at__lt=due)
     if looking_back is not None:
         unattached = unattached.filter(created_at__gt=due - looking_back)
-    collected = sum(remove_unattached(file) for file in list(unattached.values_list("id", flat=True)))
+    collected = remove_unattached(*unattached.values_list("id", flat=True))
     _remove_old_drafts()
     return collected
 
@@ -43,26 +45,28 @@ def _unreferred_to() -> QuerySet[StoredFile]:
     return found
 
 
-def remove_unattached(file: UUID) -> bool:
-    """Remove one file, unless another transaction has attached it or is about to. Lock it first, then check again."""
-    # Otherwise the row would go, and the content would stay in the site's storage for ever.
+def remove_unattached(*files: UUID) -> int:
+    """Remove these files, except those that are attached or about to be. Return their number."""
+    return sum(map(_remove_some, batched(files, AT_ONCE, strict=False)))
+
+
+def _remove_some(files: Sequence[UUID]) -> int:
+    # Otherwise the rows would go, and the content would stay in the site's storage for ever.
     require_storage()
     with one_transaction():
-        row = StoredFile.objects.select_for_update(skip_locked=True).filter(id=file).first()
-        if row is None:
-            return False
-        try:
-            row.delete()
-        except ProtectedError:
-            return False
+        # A transaction that attaches a file locks it. So lock first, and check afterwards.
+        free = StoredFile.objects.select_for_update(skip_locked=True).filter(id__in=files)
+        locked = list(free.values_list("id", flat=True))
+        rows = list(_unreferred_to().filter(id__in=locked))
+        StoredFile.objects.filter(id__in=[row.id for row in rows]).delete()
+    left = {row.sha256 for row in rows}
     try:
-        remove_unless_referred_to(row.sha256)
+        remove_unless_referred_to(left)
     except StorageUnavailable:
         # Only a row leads the next collection to this content.
-        row.id = file
-        row.save(force_insert=True)
+        StoredFile.objects.bulk_create(row for row in rows if row.sha256 in left)
         raise
-    return True
+    return len(rows)
 
 
 def _remove_old_drafts() -> None:

@@ -160,8 +160,7 @@ def keep_all(rows: Mapping[Draft, StoredFile]) -> None:
             insert(list(rows.values()))
     except Exception:
         with suppress(Refusal):
-            for draft in drafts:
-                remove_unless_referred_to(draft.sha256)
+            remove_unless_referred_to({draft.sha256 for draft in drafts})
         raise
 
 

@@ -16,7 +16,7 @@ What an operator can do to a job or a submission
   rejudge.py       Open a new attempt.
   cancel.py        End an open job.
   give_back.py     Take a job from its runner, and requeue it.
-  prioritise.py    Change a job's priority.
+  prioritise.py    Change the priority of jobs.
   void.py          Stop counting one result.
   exclude.py       Stop counting a submission, or count it again.
   delete.py        Withdraw submissions.
@@ -41,14 +41,14 @@ from judging.queue.cancel import cancel
 from judging.queue.channel.process_outcome import process
 from judging.queue.channel.run import Answer, Silence, abandon, beat, fail, finish, lose, start, take_up
 from judging.queue.claim import ClaimedJob, Nothing, claim, claim_on_channel, undo_delivery
-from judging.queue.delete import delete_submission, delete_work_of
+from judging.queue.delete import delete_all, delete_submission, delete_work_of
 from judging.queue.finished_tests import note_tests
 from judging.queue.give_back import give_back
 from judging.queue.give_way import give_way
 from judging.queue.lanes.hold import amend, end_hold, keep_hold
 from judging.queue.lanes.maintenance import close_if_drained, switch_external, switch_maintenance
 from judging.queue.lanes.routing import announce_work_of, pause, reroute, resume
-from judging.queue.prioritise import prioritise
+from judging.queue.prioritise import prioritise, prioritise_all
 from judging.queue.rejudge import rejudge
 from judging.queue.release import release
 from judging.queue.renew import Lease, progress, renew

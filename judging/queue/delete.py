@@ -8,6 +8,8 @@ from collections.abc import Callable, Iterable
 from functools import partial
 from uuid import UUID
 
+from django.db.models import QuerySet
+
 from config.shared.signing import signed
 from judging.errors import NotFound
 from judging.models import Submission, Ticket
@@ -52,6 +54,12 @@ def _delete_batch(batch: Batch, *, by: str, reason: str, forget_keys: bool) -> i
     return len(live)
 
 
+def delete_all(submissions: QuerySet[Submission], *, by: str, reason: str, forget_keys: bool = False) -> int:
+    """Withdraw these submissions in batches, and return how many this call withdrew."""
+    withdraw = partial(_delete_batch, by=by, reason=storable(reason), forget_keys=forget_keys)
+    return sum(in_batches(submissions.filter(deleted_at=None), withdraw))
+
+
 def delete_work_of(
     *,
     by: str,
@@ -70,8 +78,7 @@ def delete_work_of(
     live = Submission.objects.filter(deleted_at=None)
     chosen = live.filter(author__in=list(authors)) | live.filter(lane__in=list(lanes))
     found = chosen.order_by("id").values_list("id", flat=True)
-    withdraw = partial(_delete_batch, by=by, reason=storable(reason), forget_keys=forget_keys)
-    withdrawn = sum(in_batches(chosen, withdraw))
+    withdrawn = delete_all(chosen, by=by, reason=reason, forget_keys=forget_keys)
     with signed(by), one_transaction():
         if lock_out is not None:
             lock_out()

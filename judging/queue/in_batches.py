@@ -21,9 +21,11 @@ def in_batches[T](submissions: QuerySet[Submission], change: Callable[[Batch], T
     """Call `change` in a transaction for each batch, and yield its result after that transaction.
 
     The submissions are chosen before any lock, so `change` must read again what it depends on.
+    They come in the query's order, or else the oldest first.
     """
+    ordered = submissions if submissions.query.order_by else submissions.order_by("id")
     with one_read():
-        threads = dict(submissions.order_by("id").values_list("id", "thread"))
+        threads = dict(ordered.values_list("id", "thread"))
     batches = deque(batched(threads, BATCH_SIZE, strict=False))
     while batches:
         wanted = batches.popleft()

@@ -18,7 +18,8 @@ from config.shared.prepared import prepared
 from judging.errors import NotFound, StorageUnavailable
 from judging.files.blobs import is_whole, open_checked
 from judging.files.presence import open_for_runner, this_server, wait_if_away, why_away
-from judging.models import Job, Lane, LeaseToken, StoredFile, Thread
+from judging.models import Job, Lane, LeaseToken, StoredFile, Submission, Thread
+from judging.queue.in_batches import Batch, in_batches
 from judging.queue.lanes.routing import announce_work_of
 from judging.queue.lock import lock_job
 from judging.rules.failures import LOST_FILE
@@ -114,18 +115,17 @@ def resume_found() -> None:
         misses().filter(own).update(missed_at=Clock())
         files = StoredFile.objects.in_bulk([file for _, file in waiting])
     is_back = functools.cache(is_whole)
-    for job, file in waiting:
-        if file not in files or is_back(files[file]):
-            _resume(job)
+    jobs = [job for job, file in waiting if file not in files or is_back(files[file])]
+    submissions = Submission.objects.filter(jobs__in=jobs)
+    list(in_batches(submissions, functools.partial(_resume, jobs)))
 
 
-def _resume(job: UUID) -> None:
-    with one_transaction():
-        locked = lock_job(job)
-        misses().filter(job=job).update(missed_at=None)
-        # This makes the trigger compute the needs again (judging/sql/queue/keep_needs.sql).
-        Thread.objects.filter(id=locked.thread.id).update(head=F("head"))
-        announce_work_of(Lane.objects.filter(id=locked.jobs[job].lane))
+def _resume(jobs: list[UUID], batch: Batch) -> None:
+    misses().filter(job__in=jobs, job__submission__in=batch).update(missed_at=None)
+    threads = [locked.thread for locked in batch.values()]
+    # This makes the trigger compute the needs again (judging/sql/queue/keep_needs.sql).
+    Thread.objects.filter(id__in=[thread.id for thread in threads]).update(head=F("head"))
+    announce_work_of(Lane.objects.filter(submissions__in=batch).distinct())
 
 
 def give_up_missing(jobs: Iterable[UUID], *, by: str) -> int:

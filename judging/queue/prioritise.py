@@ -1,9 +1,13 @@
 """Let an operator change the priority of an open job."""
 
+from collections.abc import Collection
 from uuid import UUID
 
 from judging.errors import JobStateWrong
-from judging.queue.lock import lock_job
+from judging.models import Job, Submission
+from judging.queue.in_batches import Batch, in_batches, write_batch
+from judging.queue.lock import LockedThread, lock_job
+from judging.rules.job import JobRow
 from judging.rules.states import OPEN, Priority, RecordType
 from judging.text import storable
 from judging.transactions import one_transaction
@@ -19,6 +23,36 @@ def prioritise(job: UUID, priority: Priority, *, by: str, reason: str) -> None:
         row = locked.jobs[job]
         if row.state not in OPEN:
             raise JobStateWrong(f"This job is {row.state} already.")
-        if row.priority != priority:
-            locked.move(job, RecordType.PRIORITISED, actor=by, priority=int(priority), reason=storable(reason))
+        _move(locked, row, priority, by=by, reason=reason)
         locked.write()
+
+
+def prioritise_all(jobs: Collection[UUID], priority: Priority, *, by: str, reason: str) -> int:
+    """Give the open ones among these jobs another priority, and return their number."""
+    wanted = set(jobs)
+
+    def prioritise_batch(batch: Batch) -> int:
+        count = 0
+        for submission, locked in batch.items():
+            of_submission = [row for row in locked.jobs.values() if row.submission == submission]
+            for row in of_submission:
+                if row.id in wanted:
+                    _move(locked, row, priority, by=by, reason=reason)
+                    count += 1
+        write_batch(batch)
+        return count
+
+    open_jobs = Job.objects.filter(id__in=wanted, state__in=OPEN)
+    submissions = Submission.objects.filter(id__in=open_jobs.values("submission"))
+    return sum(in_batches(submissions, prioritise_batch))
+
+
+def _move(locked: LockedThread, row: JobRow, priority: Priority, *, by: str, reason: str) -> None:
+    if row.priority != priority:
+        locked.move(
+            row.id,
+            RecordType.PRIORITISED,
+            actor=by,
+            priority=int(priority),
+            reason=storable(reason),
+        )

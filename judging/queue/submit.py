@@ -5,7 +5,7 @@ Rejudges open their jobs through `open_job` too.
 
 import hashlib
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import partial
@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.db import IntegrityError
-from django.db.models import QuerySet
+from django.db.models import F, QuerySet
 
 from config.shared.atomic import after_commit
 from config.shared.database import prepared_cursor
@@ -42,18 +42,28 @@ Each may end the hold, and must not raise.
 """
 
 _OPENING = """
-SELECT l.priority, l.hold, p.max_deliveries, p.timeout_seconds,
+SELECT v.id, l.priority, l.hold, p.max_deliveries, p.timeout_seconds,
     coalesce(%(place)s::bigint, judge_place(%(behind)s::bigint, %(author)s, %(rivals)s)), ({sent}), ({ticket})
 FROM judging_lane l, judging_problemversion v JOIN judging_problem p ON p.id = v.problem_id
 WHERE l.id = %(lane)s AND v.id = %(version)s
 """
 _OPENING_FIRST = _OPENING.format(sent=SUBMISSION.one("%(submission)s"), ticket=TICKET.one("%(submission)s"))
 _OPENING_AGAIN = _OPENING.format(sent="NULL", ticket="NULL")
+_OPENINGS_AGAIN = """
+SELECT v.id, l.priority, l.hold, p.max_deliveries, p.timeout_seconds,
+    judge_place(NULL, NULL, 0), NULL, NULL
+FROM unnest(%s::uuid[], %s::uuid[]) WITH ORDINALITY wanted (lane, version, position)
+    JOIN judging_lane l ON l.id = wanted.lane
+    JOIN judging_problemversion v ON v.id = wanted.version
+    JOIN judging_problem p ON p.id = v.problem_id
+ORDER BY wanted.position
+"""
 
 
-class _Opening(NamedTuple):
+class Opening(NamedTuple):
     """What a new job needs from the database, in the columns of `_OPENING`."""
 
+    version: UUID
     lane_priority: int
     lane_hold: str
     max_deliveries: int
@@ -89,18 +99,58 @@ def open_job(
     for row in replaced:
         locked.move(row.id, RecordType.SUPERSEDED, actor=actor, by=str(job))
     opening = _read_opening(locked, submission, version, attempt=attempt, place=place, rivals=rivals)
+    add_job(
+        locked,
+        submission,
+        opening._replace(place=opening.place + lets_pass),
+        job=job,
+        attempt=attempt,
+        urgent=urgent,
+        actor=actor,
+        reason=reason,
+        priority=priority,
+    )
+
+
+def next_attempts(submissions: Sequence[Submission]) -> list[Opening]:
+    """Count a further attempt for each of these locked submissions, and read what its job needs.
+
+    The jobs get the next places of the queue, in this order. The caller must `add_job` for each.
+    """
+    ids = [submission.id for submission in submissions]
+    Submission.objects.filter(id__in=ids).update(attempts=F("attempts") + 1)
+    lanes = [submission.lane_id for submission in submissions]
+    versions = dict(Lane.objects.filter(id__in=lanes).values_list("id", present_version_id()))
+    with prepared_cursor() as cursor:
+        cursor.execute(_OPENINGS_AGAIN, [lanes, [versions[lane] for lane in lanes]])
+        return [Opening(*row) for row in cursor.fetchall()]
+
+
+def add_job(
+    locked: LockedThread,
+    submission: Submission,
+    opening: Opening,
+    *,
+    job: UUID,
+    attempt: int,
+    urgent: bool,
+    actor: str,
+    reason: str | None,
+    priority: Priority | None,
+) -> None:
+    """Add a job to a locked thread, in memory. No other attempt at the submission may be waiting."""
     chosen = priority_of(urgent=urgent, attempt=attempt, first=Priority(opening.lane_priority), chosen=priority)
     data: dict[str, Any] = {
         "thread": str(locked.thread.id),
         "submission": str(submission.id),
         "lane": str(submission.lane_id),
-        "version": str(version),
+        "version": str(opening.version),
         "attempt": attempt,
         "priority": int(chosen),
         "urgent": urgent,
         "cap": opening.max_deliveries,
         "timeout": opening.timeout,
-        "place": opening.place + lets_pass,
+        "place": opening.place,
         "reason": reason,
     }
     if attempt == 1:
@@ -124,7 +174,7 @@ def _read_opening(
     attempt: int,
     place: int | None,
     rivals: int,
-) -> _Opening:
+) -> Opening:
     """Read the facts for a new job of a locked thread. Without a `place`, take the next one."""
     open_places = [row.place for row in locked.jobs.values() if row.state in OPEN]
     values: dict[str, Any] = {
@@ -138,7 +188,7 @@ def _read_opening(
     }
     with prepared_cursor() as cursor:
         cursor.execute(_OPENING_FIRST if attempt == 1 else _OPENING_AGAIN, values)
-        return _Opening(*cursor.fetchone())
+        return Opening(*cursor.fetchone())
 
 
 def _version_of_now(lane: UUID) -> UUID:

@@ -11,6 +11,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from unittest.mock import patch
 
+from tests.benchmarks.actions import actions
 from tests.benchmarks.caches import caches
 from tests.benchmarks.claims import claims
 from tests.benchmarks.events import events
@@ -72,6 +73,7 @@ SCENARIOS = {
     "last-hour-2": Scenario("the same with two server processes", partial(last_hour, processes=2)),
     "submitting": Scenario("from Submit to the verdict on the screen of a browser, against the judging itself", submitting),
     "opening": Scenario("a thousand teams who want the first problem when it opens, beside thousands of scoreboards", opening),
+    "actions": Scenario("operators' actions on many submissions, jobs or teams", actions),
     "imports": Scenario("a dropped contest, against unzipping and zipping it; and a claim meanwhile", imports),
 }
 

@@ -139,7 +139,7 @@ def typing_class(address: str, size: Size) -> Iterator[Figure]:
         server = stack.enter_context(serving(address, ASSIZE_DATA=str(folder / "data"), ASSIZE_SECRET_KEY=settings.SECRET_KEY))
         # The programs are our own. A sandbox would only make one worker too slow for this class.
         stack.enter_context(runs._runner(f"http://127.0.0.1:{server.port}", folder, is_isolated=False))
-        processes = server.process.pid, _postmaster(address)
+        processes = server.process.pid, postmaster(address)
         loop = stack.enter_context(asyncio.Runner())
         lesson = Lesson(loop.run(_open_pages(server.port, sessions)), lane)
 
@@ -175,7 +175,7 @@ async def _open_pages(port: int, sessions: list[str]) -> list[Pupil]:
     return [Pupil(page, port, await Wire.open(port)) for page in pages]
 
 
-def _postmaster(address: str) -> int:
+def postmaster(address: str) -> int:
     """Return the process whose descendants are all of PostgreSQL's. Raises OSError if that is on another machine."""
     with direct(address) as straight:
         status = Path(f"/proc/{straight.info.backend_pid}/stat").read_text()

@@ -2,6 +2,9 @@
 
 import io
 import zipfile
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from itertools import batched
 from pathlib import PurePosixPath
 from uuid import UUID
 
@@ -13,16 +16,32 @@ from judging.files import open_file
 from judging.models import SubmissionFile
 from runners.agent.packages.zip_reader import BadArchive, open_archive
 
+AT_ONCE = 500
 MAX_ENTRIES = 1000
 """With folders and the metadata of macOS."""
 METADATA = {"__MACOSX", ".DS_Store"}
 
 
 def zipped(submission: UUID) -> bytes:
-    """Raises StorageUnavailable."""
+    """Return one submission's ZIP. Raises StorageUnavailable."""
+    [content] = each_zipped([submission])
+    return content
+
+
+def each_zipped(submissions: Iterable[UUID]) -> Iterator[bytes]:
+    """Yield each submission's ZIP, in their order. Raises StorageUnavailable."""
+    for some in batched(submissions, AT_ONCE, strict=False):
+        sources = defaultdict(list)
+        for source in SubmissionFile.objects.filter(submission__in=some).select_related("file"):
+            sources[source.submission_id].append(source)
+        for submission in some:
+            yield _zip_of(sources[submission])
+
+
+def _zip_of(sources: Iterable[SubmissionFile]) -> bytes:
     content = io.BytesIO()
     with zipfile.ZipFile(content, "w") as archive:
-        for source in SubmissionFile.objects.filter(submission=submission).select_related("file"):
+        for source in sources:
             with open_file(source.file) as stream:
                 archive.writestr(zipfile.ZipInfo(source.file_name), stream.read())
     return content.getvalue()

@@ -1,7 +1,9 @@
 """Withdraw the runs of teams, and delete their programs, inputs and outputs."""
 
 from collections.abc import Iterable
-from contextlib import suppress
+from functools import reduce
+from itertools import batched
+from operator import or_
 from uuid import UUID
 
 from django.db.models import QuerySet
@@ -9,10 +11,11 @@ from django.db.models import QuerySet
 from contests.features.runs.start import thread_prefix
 from contests.models.runs import Run
 from judging import queue
-from judging.errors import NotFound
 from judging.models import Submission, Thread
 from judging.transactions import one_transaction
 from runners.agent.running import RUN_TYPE
+
+TEAMS_AT_ONCE = 100
 
 
 def threads_of_runs(team: UUID) -> QuerySet[Thread]:
@@ -25,14 +28,12 @@ def erase_runs(teams: Iterable[UUID], *, by: str, reason: str) -> None:
 
     Raises StorageUnavailable.
     """
-    for team in teams:
-        runs = Submission.objects.filter(thread__in=threads_of_runs(team))
-        for run in list(runs.filter(deleted_at=None).values_list("id", flat=True)):
-            with suppress(NotFound):  # it has just expired
-                queue.delete_submission(run, by=by, reason=reason)
+    for some in batched(teams, TEAMS_AT_ONCE, strict=False):
+        runs = Submission.objects.filter(thread__in=reduce(or_, map(threads_of_runs, some)))
+        queue.delete_all(runs, by=by, reason=reason)
         queue.erase_content(runs, by=by)
         with one_transaction():
-            Run.objects.filter(team=team).delete()
+            Run.objects.filter(team__in=some).delete()
 
 
 def erase_runs_in(contest: UUID, *, by: str, reason: str) -> None:

@@ -4,21 +4,29 @@ A rejudging has an item for each attempt. An item and its job change in one tran
 thread's lock. So each item is opened exactly once, even if workers overlap or crash.
 """
 
-from django.db.models import Exists, OuterRef, Q, QuerySet
+from collections.abc import Sequence
+from functools import partial
+from itertools import batched
+from uuid import UUID
 
-from judging.models import ItemState, Job, Rejudging, RejudgingItem, RejudgingState
+import structlog
+from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery
+
+from judging.models import ItemState, Job, Rejudging, RejudgingItem, RejudgingState, Submission
 from judging.models.carried import IS_REJUDGED
-from judging.models.counting import counting_attempt
+from judging.models.counting import Counting
 from judging.models.present import lanes_without_tests, present_version
 from judging.queue.background.batches import each_safely, ended, some_of
 from judging.queue.background.carry_over import QUEUED, replace_waiting
-from judging.queue.lock import LockedThread, lock_thread
-from judging.queue.submit import open_job
+from judging.queue.in_batches import BATCH_SIZE, Batch, in_batches, write_batch
+from judging.queue.lock import LockedThread
+from judging.queue.submit import Opening, add_job, next_attempts
 from judging.rules.limits import superseded_by_new
 from judging.rules.states import OPEN, JobState, Priority
 from judging.transactions import one_read, one_transaction
 from runners.keys import new_id
 
+log = structlog.get_logger()
 CHUNK = 200
 WITHDRAWN = "the submission was withdrawn"
 
@@ -40,7 +48,7 @@ def _step(batch: Rejudging, most: int) -> int:
 def _open_some(batch: Rejudging, most: int) -> int:
     with one_read():
         ready = list(_ready(batch).values_list("id", flat=True)[:most])
-    opened = each_safely(ready, open_item, of="rejudging")
+    opened = sum(map(_open_safely, batched(ready, BATCH_SIZE, strict=False)))
     # Results on hold can be applied as soon as the last verdict comes, which may be before our next run.
     if not ready or batch.aside:
         _close_if_whole(batch)
@@ -71,49 +79,66 @@ def _ready(batch: Rejudging) -> QuerySet[RejudgingItem]:
     return waiting.filter(~Exists(ending)).order_by("id")
 
 
-def open_item(item: int) -> bool:
-    """Open an item's attempt, or skip the item with a note. Return True if this call did either."""
-    with one_transaction():
-        thread = RejudgingItem.objects.filter(id=item, state=ItemState.WAITING).values_list("submission__thread", flat=True).first()
-        if thread is None:
-            return False
-        locked = lock_thread(thread)
-        # Read again under both locks. Another transaction may have opened the attempt or cancelled
-        # the rejudging.
-        waiting = RejudgingItem.objects.select_for_update(of=("self",)).select_related("rejudging", "submission")
-        row = waiting.filter(id=item, state=ItemState.WAITING, rejudging__state=RejudgingState.WORKING).first()
-        if row is None:
-            return False
-        settled = _settle(locked, row)
-        RejudgingItem.objects.filter(id=item).update(**settled)
-        locked.write()
-    return True
+def _open_safely(items: Sequence[int]) -> int:
+    """Open these items together. If that fails, one faulty item must not stop the others."""
+    try:
+        return _open(items)
+    except Exception:
+        log.warning("batch_failed", of="rejudging", exc_info=True)
+        return each_safely(items, lambda item: _open([item]) == 1, of="rejudging")
 
 
-def _settle(locked: LockedThread, row: RejudgingItem) -> dict[str, object]:
-    """Make sure that the present version judges the submission next.
+def _open(items: Sequence[int]) -> int:
+    """Open the items' attempts, or skip an item with a note. Return how many this call did."""
+    waiting = RejudgingItem.objects.filter(id__in=items, state=ItemState.WAITING)
+    position = Subquery(waiting.filter(submission=OuterRef("id")).values("id")[:1])
+    submissions = Submission.objects.filter(id__in=waiting.values("submission")).order_by(position)
+    return sum(in_batches(submissions, partial(_open_batch, waiting)))
 
-    Return the item's new columns.
+
+def _open_batch(waiting: QuerySet[RejudgingItem], threads: Batch) -> int:
+    # Read again under both locks. Another transaction may have opened an attempt or cancelled
+    # the rejudging. To wait for an item while holding others could deadlock.
+    due = waiting.filter(submission__in=threads, rejudging__state=RejudgingState.WORKING)
+    due = due.select_for_update(of=("self",), skip_locked=len(threads) > 1)
+    due = due.select_related("rejudging", "submission").annotate(counting=Counting("submission"))
+    rows = list(due.order_by("id"))
+
+    for row in rows:
+        row.note = _reason_to_skip(threads[row.submission_id], row.submission)
+        row.state = ItemState.SKIPPED if row.note else ItemState.OPENED
+    opened = [row for row in rows if not row.note]
+    openings = next_attempts([row.submission for row in opened])
+    for row, opening in zip(opened, openings, strict=True):
+        row.job = _add_attempt(threads[row.submission_id], row, opening)
+        row.before = row.counting.job if row.counting else None
+    RejudgingItem.objects.bulk_update(rows, ["state", "note", "job", "before"])
+    write_batch(threads)
+    return len(rows)
+
+
+def _reason_to_skip(locked: LockedThread, submission: Submission) -> str:
+    """Return why a submission needs no attempt of the rejudging, or "" if it needs one.
+
+    If a job waits already, this makes sure that it has the present version.
     """
-    submission = row.submission
     if submission.deleted_at is not None:
-        return {"state": ItemState.SKIPPED, "note": WITHDRAWN}
+        return WITHDRAWN
     waiting = superseded_by_new(locked.jobs.values(), submission=submission.id)
     if not waiting:
-        return _opened(locked, row)
+        return ""
     # A waiting job stays outside the rejudging, so that Discard and Undo cannot remove its verdict.
     # That verdict counts only if the job is the last attempt, so otherwise it is replaced.
     last, present = waiting[-1], present_version(submission.lane)
     assert present is not None
     if last.version != present.id or last.attempt < submission.attempts:
         replace_waiting(locked, waiting, reason=IS_REJUDGED)
-    return {"state": ItemState.SKIPPED, "note": QUEUED}
+    return QUEUED
 
 
-def _opened(locked: LockedThread, row: RejudgingItem) -> dict[str, object]:
+def _add_attempt(locked: LockedThread, row: RejudgingItem, opening: Opening) -> UUID:
+    """Add an item's job to its thread, and return the job's id."""
     job, batch = new_id(), row.rejudging
-    before = counting_attempt(row.submission_id)
-    attempt = row.submission.attempts + 1
     chosen = None if batch.priority is None else Priority(batch.priority)
     urgent = batch.urgent
     if urgent and batch.aside and any(other.submission == row.submission_id for other in locked.jobs.values()):
@@ -121,17 +146,20 @@ def _opened(locked: LockedThread, row: RejudgingItem) -> dict[str, object]:
         urgent, chosen = False, Priority.URGENT
     # The operator's words stay with the rejudging. They can name a team, or another organizer's contest.
     reason = f"rejudging {batch.id}" if batch.by.startswith("user:") else batch.reason
-    open_job(
+    # A job goes behind the open ones of its thread, also those that this batch has just added.
+    behind = [other.place + 1 for other in locked.jobs.values() if other.state in OPEN]
+    add_job(
         locked,
         row.submission,
+        opening._replace(place=max([opening.place, *behind])),
         job=job,
-        attempt=attempt,
+        attempt=row.submission.attempts + 1,
         urgent=urgent,
         actor=batch.by,
         reason=reason,
         priority=chosen,
     )
-    return {"state": ItemState.OPENED, "job": job, "before": before.job if before else None}
+    return job
 
 
 def _close_if_whole(batch: Rejudging) -> None:

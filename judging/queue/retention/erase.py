@@ -55,7 +55,7 @@ def erase_content(submissions: QuerySet[Submission], *, by: str, proving: Collec
 
     erased = 0
     for count, files in in_batches(not_erased, erase_batch):
-        _remove_all(files)
+        remove_unattached(*files)
         erased += count
     return erased
 
@@ -72,9 +72,13 @@ def _erase_content(batch: Batch, *, by: str, proving: Collection[str]) -> list[U
 
     blanked_jobs = [UUID(job) for jobs in blanked.values() for job in jobs]
     results.filter(job__in=blanked_jobs).update(**dict(zip(DOCUMENTS, BLANK_DOCUMENTS, strict=True)))
-    for result in results.exclude(salt=""):
+    salted = list(results.exclude(salt=""))
+    for result in salted:
         public = public_documents(result.documents, result.salt, result.metrics)
-        Result.objects.filter(id=result.id).update(salt="", metrics="", **dict(zip(DOCUMENTS, public, strict=True)))
+        for name, document in zip(DOCUMENTS, public, strict=True):
+            setattr(result, name, document)
+        result.salt = result.metrics = ""
+    Result.objects.bulk_update(salted, [*DOCUMENTS, "salt", "metrics"])
     Submission.objects.filter(id__in=batch).update(props="", salt="")
     LeaseToken.objects.filter(job__submission__in=batch).update(runs=None)
     return _delete_files(list(batch))
@@ -99,7 +103,7 @@ def erase_whole(submissions: QuerySet[Submission], *, by: str, most: int | None 
                 locked = lock_thread(thread)
                 ids = list(finished.filter(id__in=some).values_list("id", flat=True))
                 files = _erase_whole(locked, ids, by=by)
-            _remove_all(files)
+            remove_unattached(*files)
             erased += len(ids)
     return erased
 
@@ -120,7 +124,7 @@ def _erase_whole(locked: LockedThread, submissions: list[UUID], *, by: str) -> l
 def _delete_files(submissions: list[UUID]) -> list[UUID]:
     """Delete the rows that name these submissions' files.
 
-    Return the files, to be removed after the commit.
+    Return the files, to be removed after the commit. After a crash, `collect_unattached` does that.
     """
     sources = SubmissionFile.objects.filter(submission__in=submissions)
     attachments = Attachment.objects.filter(delivery__job__submission__in=submissions)
@@ -136,9 +140,3 @@ def _delete_files(submissions: list[UUID]) -> list[UUID]:
         # keeps the transaction from counting as idle while a slow storage works.
         Outcome.objects.filter(id=outcome).exclude(processed_at=None).delete()
     return files
-
-
-def _remove_all(files: list[UUID]) -> None:
-    """Remove files from the storage. After a crash, `collect_unattached` removes the rest."""
-    for file in files:
-        remove_unattached(file)

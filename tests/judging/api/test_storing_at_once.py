@@ -46,7 +46,7 @@ def test_a_removal_waits_for_the_request_that_stores_the_same_content():
 
     def removal():
         until(lambda: stored)
-        remove_unless_referred_to(stored[0].sha256)
+        remove_unless_referred_to({stored[0].sha256})
 
     assert in_threads(request, removal) == [None, None]
     with files.open_file(stored[0]) as content:

@@ -98,7 +98,7 @@ def test_the_command_works_everything_off(box, capsys):
 
 def test_a_worker_that_dies_between_leaves_no_attempt_without_its_item(box, monkeypatch):
     batch = begun(judged(box))
-    monkeypatch.setattr("judging.queue.lock.LockedThread.write", lambda self: (_ for _ in ()).throw(SystemExit))
+    monkeypatch.setattr("judging.queue.in_batches.write_all", lambda threads: (_ for _ in ()).throw(SystemExit))
     with pytest.raises(SystemExit):
         queue.work_off()
     monkeypatch.undo()
@@ -113,14 +113,14 @@ def test_one_that_cannot_be_opened_does_not_stop_the_others(box, monkeypatch):
     batch = begun(submissions)
     from judging.queue import work_off as verb
 
-    opens = verb.__globals__["open_job"]
+    opens = verb.__globals__["add_job"]
 
-    def fails_for_one(held, submission, **more):
+    def fails_for_one(held, submission, opening, **more):
         if submission.id == submissions[0]:
             raise RuntimeError("broken")
-        opens(held, submission, **more)
+        opens(held, submission, opening, **more)
 
-    monkeypatch.setitem(verb.__globals__, "open_job", fails_for_one)
+    monkeypatch.setitem(verb.__globals__, "add_job", fails_for_one)
     queue.work_off()
 
     assert [item.state for item in batch.items.order_by("id")] == ["waiting", "opened"]

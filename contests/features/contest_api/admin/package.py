@@ -116,9 +116,10 @@ def _members(view: View, documents: dict[str, Any], packages: Mapping[str, Store
     for key, logo in teams.logos(view).items():
         yield f"organizations/{key}/logo.png", chunks_of(open_file(logo))
     listed = {submission["id"] for submission in documents["submissions"]}
-    for number, submission in submissions.submissions_in(view).values_list("number", "id"):
-        if str(number) in listed:
-            yield f"submissions/{number}/files.zip", [archives.zipped(submission)]
+    present = submissions.submissions_in(view).values_list("number", "id")
+    ids = {number: submission for number, submission in present if str(number) in listed}
+    for number, content in zip(ids, archives.each_zipped(ids.values()), strict=True):
+        yield f"submissions/{number}/files.zip", [content]
 
 
 def _configuration(view: View, documents: dict[str, Any], packages: Mapping[str, StoredFile]) -> dict[str, Any]:
