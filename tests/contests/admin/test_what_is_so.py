@@ -208,3 +208,11 @@ def test_an_unsettled_result_leads_to_the_page_that_shows_its_cause(cause, page)
     [note] = unsettled_notes(Activity(slug="cup"), settlement, [Mock(id="lane", letter="A")])
 
     assert note.button == Button(ANY, reverse(page, args=["cup"]), ANY)
+
+
+@pytest.mark.parametrize(("title", "is_named"), [("Contest", False), ("Loops", True)])
+def test_a_problem_of_a_class_without_weeks_names_no_week(cup, jury, title, is_named):
+    ContestOptions.objects.create(activity=cup.activity, kind="class")
+    cup.activity.rounds.update(title=title)
+
+    assert ("Week" in texts(jury.get("/admin/contest/cup/problems/A/"), "dt")) is is_named

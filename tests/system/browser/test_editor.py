@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from contests.models import Assignment, ContestOptions
+from contests.models import Activity, Assignment, ContestOptions
 from judging.models import Submission
 from tests.support.pages.browser import PASSWORD, PHONE, come_back_to, contest, log_in
 
@@ -260,3 +260,14 @@ def test_other_versions_stay_a_group_when_the_languages_are_listed_anew(visit, l
 
     expect(page.locator("optgroup[label='Other versions'] option")).to_have_text(["C++"])
     expect(page.locator("#id_language")).to_have_value("cpp")
+
+
+def test_every_page_of_a_team_says_when_its_contest_is_no_longer_at_its_address(visit, lesson):
+    page = visit(PHONE, refused="404")
+    log_in(page)
+    page.goto("/contests/cup")
+
+    Activity.objects.update(slug="other")
+    come_back_to(page)
+
+    expect(page.get_by_text("This page is no longer there.")).to_be_visible()
