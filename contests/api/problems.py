@@ -85,11 +85,11 @@ class ProblemReview(Document):
     submissionLimit = serializers.IntegerField(source="task.submission_limit")
     timeLimitSeconds = serializers.SerializerMethodField()
     proposedSeconds = serializers.FloatField(
-        source="proposal.seconds",
+        source="chart.proposal.seconds",
         help_text="The time limit that the jury's solutions suggest.",
     )
     proposedLanguage = serializers.CharField(
-        source="proposal.slowest.language",
+        source="chart.proposal.slowest.language",
         default=None,
         help_text="The language of the slowest correct solution, whose time gave `proposedSeconds`.",
     )
