@@ -29,7 +29,7 @@ from judging.models import (
     present_versions,
 )
 from judging.verification import checker_trial, wrong_programs
-from judging.verification.expected import may_lose_points, tries_both_pythons
+from judging.verification.expected import may_lose_points, must_pass, must_time_out, timed_tests, tries_both_pythons
 from runners.agent.client.claim import PROMISE
 from runners.agent.rules.pythons import CPYTHON, PYPY, PYTHONS
 from runners.agent.rules.verdicts import Verdict
@@ -95,8 +95,9 @@ class Evidence:
         """Return the programs that must have a verdict before the problem may judge a team."""
         without_verdict = [one.listed for one in self.programs if one.judged is None and _content(one.listed)]
         if self.statement.needs_limit:
-            # The limit can depend on every solution.
-            return list(filter(is_open, without_verdict))
+            # Unless a correct solution bounds the limit, it can depend on every solution.
+            is_bounded = any(must_pass(item.promise) and timed_tests(item.promise) for item in self.items)
+            return [item for item in without_verdict if is_open(item) and (_can_decide_limit(item) or not is_bounded)]
         solutions = list(filter(may_be_correct, without_verdict))
         if solutions and any(may_be_correct(item) and item.found == Verdict.ACCEPTED for item in self.verdicts):
             # One accepted solution proves the tests. Only a Python solution shows that the limits suit Python.
@@ -321,6 +322,10 @@ def _identity(item: VerificationItem) -> tuple[object, ...]:
     demands = json.dumps(json.loads(item.promise)["demands"])
     language = CPYTHON if item.language in PYTHONS else item.language
     return _content(item), demands, language
+
+
+def _can_decide_limit(item: VerificationItem) -> bool:
+    return _tries_own_program(item) or bool(timed_tests(item.promise)) or must_time_out(item.promise)
 
 
 def _tries_own_program(item: VerificationItem) -> bool:

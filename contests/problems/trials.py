@@ -1,6 +1,5 @@
 """Run the jury's solutions on a contest's runners, and propose a time limit from their times."""
 
-import json
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import timedelta
@@ -20,9 +19,8 @@ from judging.errors import Refusal
 from judging.models import LeaseToken, ProblemVersion, PromiseState, Verification, VerificationState
 from judging.models.facts import lacks_tests
 from judging.rules.states import Priority
-from judging.verification.expected import may_lose_points, must_pass, no_runner_has, timed_tests
+from judging.verification.expected import may_lose_points, must_pass, must_time_out, no_runner_has, timed_tests
 from judging.verification.progress import Row, repeated_failures, slowest_ms
-from runners.agent.packages.expected import TLE, Demand
 from runners.agent.rules.findings import Finding
 from runners.agent.rules.inferred_limit import inferred_ms
 from runners.agent.rules.language_table import find_language
@@ -190,7 +188,6 @@ def timings(batch: Verification) -> list[Timing]:
 
 def _timing(row: Row, *, keeps_failing: bool) -> Timing:
     item = row.item
-    demands = [Demand.read(document) for document in json.loads(item.promise)["demands"]]
     has_run = item.found and item.found != Verdict.COMPILATION_ERROR
     spent_ms = slowest_ms(row.result) if row.result and has_run else None
     return Timing(
@@ -199,7 +196,7 @@ def _timing(row: Row, *, keeps_failing: bool) -> Timing:
         verdict=item.found or item.note or row.now,
         is_open=item.state in (PromiseState.WAITING, PromiseState.SENT),
         must_pass=must_pass(item.promise),
-        must_time_out=any(one.results == {Verdict.TIME_LIMIT} or one.required == {TLE} for one in demands),
+        must_time_out=must_time_out(item.promise),
         is_accepted=item.found == Verdict.ACCEPTED or (item.state == PromiseState.KEPT and may_lose_points(item.promise)),
         is_skipped=item.state == PromiseState.SKIPPED or item.note == no_runner_has(item.language),
         language=item.language,

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from runners.agent.packages.expected import AC, ACCEPTED_BY_GRADER, IN_TIME, TIMED_TESTS, Demand, Promised, broken, demand_acceptance
+from runners.agent.packages.expected import AC, ACCEPTED_BY_GRADER, IN_TIME, TIMED_TESTS, TLE, Demand, Promised, broken, demand_acceptance
 from runners.agent.rules.details import judgement_of
 from runners.agent.rules.findings import listed
 from runners.agent.rules.inferred_limit import EVERY_TEST, lower_bound_ms
@@ -40,6 +40,12 @@ def tries_both_pythons(promise: str) -> bool:
 def must_pass(promise: str) -> bool:
     """Return True for a solution that must be accepted."""
     return demand_acceptance(_demands(json.loads(promise)))
+
+
+def must_time_out(promise: str) -> bool:
+    """Return True for a solution that must be too slow."""
+    demands = _demands(json.loads(promise))
+    return any(one.results == {Verdict.TIME_LIMIT} or one.required == {TLE} for one in demands)
 
 
 def timed_tests(promise: str) -> list[re.Pattern[str]]:

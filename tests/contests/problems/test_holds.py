@@ -19,7 +19,8 @@ from contests.problems.doubts import review_of
 from contests.problems.statements import statement_of
 from contests.situations.settled import Cause, settlement_of
 from judging import queue
-from judging.models import Hold, Verification, present_version
+from judging.models import Hold, Job, Verification, VerificationItem, present_version
+from judging.rules.states import Priority
 from judging.transactions import one_transaction
 from tests import factories
 from tests.support.harness.levels import first_in_gate
@@ -196,6 +197,16 @@ def test_an_awaited_trial_goes_before_later_submissions_to_other_problems(jury, 
     send(added(jury, other, problem("Other")))
 
     assert not is_of_team(claim(box))
+
+
+def test_a_solution_that_cannot_change_a_missing_limit_does_not_overtake_other_teams(jury, cup, box):
+    solutions = {"submissions/accepted/a.cpp": "int main() {}", "submissions/wrong_answer/b.cpp": "int main() { }"}
+    send(added(jury, cup, problem("Sum", "") | solutions))
+    queue.sweep()
+
+    items = VerificationItem.objects.filter(name__endswith=".cpp").order_by("name")
+
+    assert [Job.objects.get(id=item.job).priority for item in items] == [Priority.CONTEST, Priority.JURY]
 
 
 def test_an_accepted_solution_that_fails_holds_the_problem(jury, cup, box):
