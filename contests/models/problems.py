@@ -157,7 +157,7 @@ class ReadSolution(models.Model):
 
 
 class AllowedTwin(models.Model):
-    """An operator's leave for another contest to show the twin of a `secret` problem (contests/visibility/hidden_twins.py)."""
+    """An operator's leave for another contest to show the twin of a `secret` problem (contests/visibility/hidden_twins/)."""
 
     secret = models.ForeignKey(Assignment, on_delete=models.CASCADE, related_name="+", db_index=False)
     activity = models.ForeignKey(Activity, on_delete=models.CASCADE, related_name="+")
@@ -174,7 +174,7 @@ class AllowedTwin(models.Model):
 class InheritedHiding(models.Model):
     """A reader who could not read a `problem` at the moment before its twin became a `secret`, because an earlier secret hid it.
 
-    contests/visibility/hidden_twins.py works that out from the earlier secret's rows. This keeps it when one of those is deleted.
+    contests/visibility/hidden_twins/ works that out from the earlier secret's rows. This keeps it when one of those is deleted.
     """
 
     problem = models.ForeignKey(Assignment, on_delete=models.CASCADE, related_name="+")

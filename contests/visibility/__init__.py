@@ -5,7 +5,7 @@
 - Which role has this account, and which contests, problems and submissions can it open?
   `lookups.py`, which reads the database and applies those rules.
 - What does a team learn of its own submission? `secrecy.py`.
-- Does another contest keep this problem secret from this reader? `hidden_twins.py`.
+- Does another contest keep this problem secret from this reader? `hidden_twins/`.
 - What does a colleague, who was invited to single classes, learn of the site around them?
   `operator_sight.py`. She can open a model's pages only if its admin class has a `contest_path`.
 
