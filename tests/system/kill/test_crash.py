@@ -156,7 +156,7 @@ def test_a_cursor_of_the_last_release_holds_until_a_restart(running):
 
 def test_the_event_feed_goes_on_from_its_token_and_has_the_verdict(server, running, monkeypatch):
     # The feed stores a stamp of the present minute. That commit would write the WAL which the crash must lose.
-    monkeypatch.setattr("contests.features.contest_api.feed.update.MINUTE_FORMAT", "always")
+    monkeypatch.setattr("contests.features.contest_api.feed.stamps.MINUTE_FORMAT", "always")
     tool = Tool.with_key(running.activity)
     tool.follow()
     accept_after_a_crash(server, running, look=tool.follow)

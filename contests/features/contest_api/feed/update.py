@@ -1,34 +1,26 @@
 """Bring a feed up to date: build again what may have changed, and store the objects that differ under a new version.
 
-The ledger says which submissions to look at. Everything else has a stamp, a digest of what it is built from. Time is in the
-stamps too, because a freeze, an end or a thaw writes no row.
+The ledger says which submissions to look at. For everything else, `stamps.py` tells what changed.
 """
 
-from collections import defaultdict
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from uuid import UUID
 
 from django.db import connection
-from django.db.models import Q, TextField
-from django.db.models.functions import Cast, Length
+from django.db.models import Q
 
 from contests.features.contest_api.documents import contest
 from contests.features.contest_api.documents.clarifications import clarification_items
 from contests.features.contest_api.documents.submissions import BATCH, submission_items
 from contests.features.contest_api.documents.teams import team_items
+from contests.features.contest_api.feed.stamps import Source, row_stamps_of, runs_so_far, stamps_of
 from contests.features.contest_api.feed.store import DELETED, Sources, differences, ended_in, save
-from contests.features.contest_api.formats import digest
 from contests.features.contest_api.snapshot import COLLECTIONS
 from contests.features.contest_api.view import Audience, Item, View, current_view
 from contests.models import ContestSubmission, EventFeed, FeedObject
 from judging.errors import NotFound
 from judging.ledger import feed as ledger
-from judging.models import LeaseToken
 from judging.transactions import one_transaction
-from runners.agent import VERSION
-
-MINUTE_FORMAT = "%F %R"
-_CLARIFICATIONS = "SELECT sum(xmin::text::bigint) FROM contests_clarification WHERE activity_id = %s"
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,13 +52,24 @@ def step(feed_id: UUID, audience: Audience) -> Head | None:
         # The snapshot is taken first: what is committed later is news in the next step.
         snapshot = ledger.current_snapshot()
         view = current_view(feed.activity_id, audience)
-        running = _with_runs(view)
-        stamps = _stamps(view, epoch) | {"runs": digest(running)}
+        running = runs_so_far(view)
+        stamps = stamps_of(view, epoch, running)
         stale = {name for name, stamp in stamps.items() if feed.stamps.get(name) != stamp}
-        numbers = sorted({*feed.pending, *_changed_submissions(feed, view, snapshot, stale), *(running if "runs" in stale else ())})
-        if numbers or stale:
-            feed.snapshot, feed.pending = snapshot, numbers[BATCH:]
-            feed.stamps = stamps | ({"ranking": ""} if feed.pending else {})
+
+        rows = _renew_row_stamps(feed, view) if Source.SETUP in stale else []
+        due = set(feed.pending)
+        if Source.SUBMISSIONS in stale:
+            due.update(_all_submissions(feed, view))
+        else:
+            due.update(_changed_submissions(view, rows, since=feed.snapshot, until=snapshot))
+        if Source.RUNS in stale:
+            due.update(running)
+
+        if due or stale:
+            numbers = sorted(due)
+            feed.snapshot = snapshot
+            feed.pending = numbers[BATCH:]
+            feed.stamps = stamps
             _rebuild(feed, view, numbers[:BATCH], stale)
             feed.epochs[str(epoch)] = feed.version
             feed.save()
@@ -83,82 +86,82 @@ def _locked(feed: UUID) -> EventFeed:
     return found
 
 
-def _stamps(view: View, epoch: int) -> dict[str, str]:
-    with connection.cursor() as cursor:
-        cursor.execute(_CLARIFICATIONS, [view.contest.id])
-        clarifications = cursor.fetchone()
-    setup, problems = view.setup, [(one.id, view.worth[lane]) for lane, one in view.problems.items()]
-    clock = (setup.start, replace(setup.rules, personal={}))
-    visible = digest(VERSION, epoch, view.contest.slug, clock, problems, view.hidden_from, view.access.scoreboard, view.secrecy.version)
-    maxima = [problem.worth for problem in view.shown_worth.values()]
-    shared = (visible, setup.stamp, sorted(view.access.sealed), maxima)
-    minute = view.now.strftime(MINUTE_FORMAT)  # for what has no stamp, such as the languages of machines
-    return {
-        "submissions": visible,
-        "setup": digest(shared),
-        "clarifications": digest(shared, clarifications),
-        "languages": digest(shared, minute),
-        "ranking": digest(shared, minute, contest.passed_moments(view)),
-    }
+def _renew_row_stamps(feed: EventFeed, view: View) -> list[str]:
+    """Note the stamps of teams and ruled submissions, and return the ids of the changed ones."""
+    before = feed.row_stamps
+    feed.row_stamps = now = row_stamps_of(view)
+    return [row for row in before | now if before.get(row) != now.get(row)]
 
 
-def _with_runs(view: View) -> dict[int, int]:
-    """Return the size of the runs so far, by the number of each submission that is being judged. The ledger does not know them."""
-    if not view.feedback.tests:
-        return {}
-    held = LeaseToken.objects.filter(ended_at=None, runs__isnull=False, job__lane__in=view.problems).order_by("token")
-    return dict(held.values_list("job__submission__number", Length(Cast("runs", TextField()))))
+def _all_submissions(feed: EventFeed, view: View) -> list[int]:
+    """Return the numbers of the visible submissions, and of those that the feed has had."""
+    visible = ContestSubmission.objects.filter(lane__in=view.problems).order_by()
+    stored = FeedObject.objects.filter(feed=feed, type="submissions")
+    earlier = map(int, stored.values_list("source", flat=True))
+    return [*visible.values_list("number", flat=True), *earlier]
 
 
-def _changed_submissions(feed: EventFeed, view: View, snapshot: str, stale: set[str]) -> list[int]:
-    rows = _changed_rows(feed, view) if "setup" in stale else []
-    numbers = ContestSubmission.objects.filter(lane__in=view.problems).order_by().values_list("number", flat=True)
-    if "submissions" in stale:
-        stored = FeedObject.objects.filter(feed=feed, type="submissions").values_list("source", flat=True)
-        return [*numbers, *map(int, stored)]
-    threads = ledger.threads_changed(since=feed.snapshot, until=snapshot, lanes=view.problems)
-    return list(numbers.filter(Q(submission__thread__in=threads) | Q(team__in=rows) | Q(id__in=rows))) if threads or rows else []
-
-
-def _changed_rows(feed: EventFeed, view: View) -> list[str]:
-    """Return the teams whose id or clock has changed and the submissions whose verdict by hand has, and note their new stamps."""
-    clocks = defaultdict(list)
-    for (team, problem), clock in sorted(view.setup.rules.personal.items()):
-        clocks[team].append((problem, clock))
-    stamps = {str(team): digest(code, clocks[str(team)]) for team, code in view.setup.team_ids.items()}
-    rulings = view.contest.submissions.exclude(manual_verdict=None).values_list("id", "manual_verdict")
-    stamps |= {str(submission): str(ruling) for submission, ruling in rulings}
-    before, feed.row_stamps = feed.row_stamps, stamps
-    return [row for row in before | stamps if before.get(row) != stamps.get(row)]
+def _changed_submissions(view: View, rows: list[str], *, since: str, until: str) -> list[int]:
+    """Return the numbers of those with new records, and of those of these teams and submissions."""
+    threads = ledger.threads_changed(since=since, until=until, lanes=view.problems)
+    if not threads and not rows:
+        return []
+    has_changed = Q(submission__thread__in=threads) | Q(team__in=rows) | Q(id__in=rows)
+    changed = ContestSubmission.objects.filter(has_changed, lane__in=view.problems)
+    return list(changed.order_by().values_list("number", flat=True))
 
 
 def _rebuild(feed: EventFeed, view: View, numbers: list[int], stale: set[str]) -> None:
+    """Build these submissions and the stale sources, and store the objects that differ."""
+    # A submission without items is gone.
     sources: Sources = {str(number): [] for number in numbers}
     sources |= {str(number): items for number, items in submission_items(view, numbers)}
-    rows = differences(feed, sources)
-    if any(row.type != "runs" for row in rows):
-        stale = stale | {"ranking"} | ({"languages"} if _needs_languages(feed, sources, rows) else set())
-    rows += differences(feed, _other_sources(view, stale - {"ranking"} if feed.pending else stale))
-    if rows:
+    objects = differences(feed, sources)
+
+    stale = set(stale)
+    if any(one.type != "runs" for one in objects):
+        stale.add(Source.RANKING)
+        if _needs_languages(feed, sources, objects):
+            stale.add(Source.LANGUAGES)
+    if feed.pending:
+        # The ranking must come after all submissions. The empty stamp makes it stale next time.
+        stale.discard(Source.RANKING)
+        feed.stamps[Source.RANKING] = ""
+
+    objects += differences(feed, _other_sources(view, stale))
+    if objects:
         feed.version += 1
-        save(feed, rows)
+        save(feed, objects)
 
 
-def _needs_languages(feed: EventFeed, sources: Sources, rows: list[FeedObject]) -> bool:
+def _needs_languages(feed: EventFeed, sources: Sources, objects: list[FeedObject]) -> bool:
     """Return True if a new submission has a language that the feed has not named."""
-    used = {item.data["language_id"] for row in rows if row.type == "submissions" for item in sources[row.source][:1]}
-    return FeedObject.objects.filter(feed=feed, source="languages", object_id__in=used).exclude(data=DELETED).count() < len(used)
+    changed = [sources[one.source] for one in objects if one.type == "submissions"]
+    # The first item is the submission itself. A deleted submission has no items.
+    used = {items[0].data["language_id"] for items in changed if items}
+    named = FeedObject.objects.filter(feed=feed, source=Source.LANGUAGES, object_id__in=used)
+    return named.exclude(data=DELETED).count() < len(used)
 
 
 def _other_sources(view: View, stale: set[str]) -> Sources:
+    """Build the stale sources that are not about single submissions."""
+
     def items(*kinds: str) -> list[Item]:
         return [Item(kind, data) for kind in kinds for data in COLLECTIONS[kind](view)]
 
-    builders = {
-        "setup": lambda: [Item("contest", contest.contest(view)), *items("judgement-types", "groups", "organizations"), *team_items(view)],
-        "languages": lambda: items("languages"),
-        "clarifications": lambda: list(clarification_items(view)),
+    built: Sources = {}
+    if Source.SETUP in stale:
+        built[Source.SETUP] = [
+            Item("contest", contest.contest(view)),
+            *items("judgement-types", "groups", "organizations"),
+            *team_items(view),
+        ]
+    if Source.LANGUAGES in stale:
+        built[Source.LANGUAGES] = items("languages")
+    if Source.CLARIFICATIONS in stale:
+        built[Source.CLARIFICATIONS] = list(clarification_items(view))
+    if Source.RANKING in stale:
         # Without facts, a problem's maximum score comes with its first result.
-        "ranking": lambda: [Item("state", contest.state(view)), *items("problems", "awards")],
-    }
-    return {source: build() for source, build in builders.items() if source in stale}
+        state = Item("state", contest.state(view))
+        built[Source.RANKING] = [state, *items("problems", "awards")]
+    return built
