@@ -20,7 +20,7 @@ import uvloop
 from django.conf import settings
 from django.db import connections
 
-from contests.serving.page_streams import OTHERS_A_SECOND, TEAMS_A_SECOND
+from contests.serving.open_streams import OTHERS_A_SECOND, TEAMS_A_SECOND
 from contests.site.board_pages import PAGE_SIZE
 from judging.models import Result
 from tests.benchmarks.large_contest import LETTERS, LargeContest, large_contest

@@ -18,7 +18,7 @@ from config.operations.server.server_sent import Connection, Update, Version
 from contests.features.clarifications import questions as clarifications
 from contests.models import Clarification, Participant
 from contests.serving import page_streams, watched_contest
-from contests.serving.page_streams import CROWD, MOST_OF_A_TEAM
+from contests.serving.open_streams import CROWD, MOST_OF_A_TEAM
 from contests.site.live.own_parts import OwnParts
 from contests.site.live.page_state import PageState
 from contests.site.live.rows import RowsState
@@ -181,7 +181,7 @@ def test_a_brief_stream_ends_after_the_whole_page(cup, server):
 
 
 def test_while_first_events_are_late_new_streams_are_refused_and_afterwards_taken_again(monkeypatch):
-    monkeypatch.setattr(page_streams, "LATE_SECONDS", -page_streams.USUAL_PACE.poll + 0.01)
+    monkeypatch.setattr(page_streams, "LATE_SECONDS", -page_streams.POLL_SECONDS + 0.01)
 
     async def never_polled(_contest):
         await asyncio.Event().wait()
