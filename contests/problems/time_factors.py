@@ -72,14 +72,5 @@ def other_limits(statement: Statement, config: Mapping[str, Any], among: Iterabl
     return found
 
 
-def time_factor_of(statement: Statement, config: Mapping[str, Any], language: Language) -> float:
-    """Return how many times the problem's general time limit a language gets, by a factor or by a limit of its own."""
-    allowance = _allowance(statement, config)
-    own_ms = allowance.own_limits(language).get("timeMs")
-    if own_ms is not None:
-        return float(own_ms / (statement.time_ms or 1))
-    return statement.own_factors.get(language.family, allowance.factor_of(language))
-
-
 def _allowance(statement: Statement, config: Mapping[str, Any]) -> Allowance:
     return read_allowance(overlay({"overrideLimits": statement.override_limits}, config), Reading())

@@ -13,7 +13,7 @@ from contests.features.runs.limits import LIMITS
 from contests.features.runs.runnable import Runnable, runnable
 from contests.features.runs.site.offer import may_run, offer_for
 from contests.features.runs.start import require_allowance, start_run
-from contests.models import Assignment, options_of
+from contests.models import options_of
 from contests.site.submit import SubmitForm
 from contests.site.viewer import Viewer
 from contests.submissions.sources import Source, store_sources
@@ -44,10 +44,6 @@ class RunForm(SubmitForm):
     def __init__(self, viewer: Viewer, data: QueryDict, uploads: Any) -> None:
         super().__init__(viewer, data, uploads)
         self._viewer = viewer
-
-    def _for_sending(self, shared: Assignment) -> Assignment:
-        """A run only reads it."""
-        return shared
 
     def _ask(self, given: dict[str, Any]) -> None:
         """Ask nothing: a run that was a mistake costs nothing."""
