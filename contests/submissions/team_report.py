@@ -45,38 +45,74 @@ def report_of(sent: ContestSubmission, secrecy: Secrecy, *, has_points: bool) ->
         return TeamReport()
     is_jury = secrecy.role is Role.JURY
     props = read_object(job.result.props) if is_jury else props_for_team(sent, job.result.props)
-    compilation = props["compilation"] if isinstance(props.get("compilation"), dict) else {}
-    has_compiled = job.result.verdict != Verdict.COMPILATION_ERROR
-    if secrecy.is_examined and has_compiled and compilation.get("log") and is_own_type(sent.lane.problem_type):
-        # Up to 0.7.0, this was an own judge's only way to tell of failed tests.
-        compilation = {}
-
     details = own_details(props) or details_of(job)
+    report = TeamReport(job, _compilation(sent, secrecy, job, props))
     if sight is Sight.SAMPLES:
         allowed = FeedbackAccess(samples=True)
         samples = _that_ran(_leading_samples(details.tests), None)
-        return TeamReport(job, compilation, _with_allowed_words(sent, samples, allowed), allowed=allowed)
+        return replace(report, tests=_with_allowed_words(sent, samples, allowed), allowed=allowed)
+
+    # First decide what the reader may see.
+    if not is_jury:
+        props = _without_hidden_failure(props, details.tests)
     allowed = secrecy.feedback
-    if not is_jury and any(test.is_hidden and test.no == props.get("failedTest") for test in details.tests):
-        del props["failedTest"]
-    readable = [test for test in details.tests if (allowed.samples if test.is_sample else allowed.tests)]
-    tests = _that_ran(readable, None if has_points else props.get("failedTest"))
-    subtasks = details.subtasks if allowed.subtasks else ()
+    deciding = None if has_points else props.get("failedTest")
+    tests = _that_ran(_readable(details.tests, allowed), deciding)
     only_shown_test = _other_shown_test(sent, secrecy, job, tests)
     if only_shown_test is not None:
         allowed = replace(allowed, failed_test_data=False)
+
+    # Then take out the rest. `allowed` is final from here on.
     if not is_jury:
         if allowed.failed_test_data:
             tests = _with_printed(job, tests)
         tests = _with_allowed_words(sent, tests, allowed)
-    message = details.message if is_jury or allowed.failed_test_data else ""
     failed = failed_test_in(props)
-    names_test = allowed.first_failed and type(failed) is int
-    return TeamReport(job, compilation, tests, subtasks, allowed, failed if names_test else None, message, only_shown_test)
+    return replace(
+        report,
+        tests=tests,
+        subtasks=details.subtasks if allowed.subtasks else (),
+        allowed=allowed,
+        failed_test=failed if allowed.first_failed and type(failed) is int else None,
+        message=details.message if is_jury or allowed.failed_test_data else "",
+        only_shown_test=only_shown_test,
+    )
+
+
+def _compilation(
+    sent: ContestSubmission,
+    secrecy: Secrecy,
+    job: Job,
+    props: dict[str, Any],
+) -> dict[str, Any]:
+    """Return what the compiler said, unless that could give away an exam's results."""
+    compilation = props.get("compilation")
+    if not isinstance(compilation, dict):
+        return {}
+    # Up to 0.7.0, this log was an own judge's only way to tell of failed tests.
+    has_compiled = job.result.verdict != Verdict.COMPILATION_ERROR
+    is_suspect = secrecy.is_examined and has_compiled and compilation.get("log")
+    return {} if is_suspect and is_own_type(sent.lane.problem_type) else compilation
+
+
+def _without_hidden_failure(props: dict[str, Any], tests: Sequence[Test]) -> dict[str, Any]:
+    """Return `props` without the number of the failed test, if that is a hidden unit test."""
+    hidden = [test.no for test in tests if test.is_hidden]
+    if props.get("failedTest") in hidden:
+        return {name: value for name, value in props.items() if name != "failedTest"}
+    return props
+
+
+def _readable(tests: Sequence[Test], allowed: FeedbackAccess) -> list[Test]:
+    return [test for test in tests if (allowed.samples if test.is_sample else allowed.tests)]
 
 
 def _other_shown_test(sent: ContestSubmission, secrecy: Secrecy, job: Job, tests: Sequence[Test]) -> int | None:
-    """Return the first secret test that the team has ever failed at this problem, if it hides the data of this job's."""
+    """Return the one secret test whose data the team gets, if this job has failed another.
+
+    Some contests show only the first secret test that a team has ever failed at a problem.
+    None means that this rule hides nothing here.
+    """
     first = first_failed_of(tests)
     if first is None or first.is_sample or not secrecy.shows_one_test(sent):
         return None
