@@ -20,8 +20,8 @@ from contests.models import Activity, Assignment, Round, VersionOrigin
 from contests.models.problems import add_answers
 from contests.pools.routing import assign, pin
 from contests.problems import hidden_output
+from contests.problems.file_names import from_file
 from contests.problems.letters import letter_at, make_room
-from contests.problems.namesakes import from_file
 from contests.problems.own_types import is_own_type
 from contests.problems.sharing import free_slug, unshare
 from contests.problems.statements import oversized

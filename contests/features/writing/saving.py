@@ -14,7 +14,7 @@ from contests.features.writing.opening import OpenedProblem, can_edit, open_prob
 from contests.features.writing.package_writer import unpack_whole, write_changes, write_pictures
 from contests.importing.problems.folders import digest_of_files, digests, pack
 from contests.models import Activity, Assignment, Round, VersionOrigin
-from contests.problems import contest_settings, namesakes, packages
+from contests.problems import contest_settings, file_names, packages
 from contests.problems.guesses import GUESSED_SOLUTION
 from contests.problems.model_solutions import is_model
 from contests.problems.packages import adding_transaction
@@ -72,7 +72,7 @@ def _free_name(contest: Activity, title: str) -> str:
     """A dropped ZIP replaces the problem of its name, so no two problems of a contest may share one."""
     stem = slugify(title)[:SLUG_LENGTH] or "problem"
     names = (f"{stem}-{number}.zip" if number > 1 else f"{stem}.zip" for number in count(1))
-    return next(name for name in names if namesakes.from_file(contest, name) is None)
+    return next(name for name in names if file_names.from_file(contest, name) is None)
 
 
 def shown_content(assignment: Assignment, opened: OpenedProblem) -> WrittenProblem:

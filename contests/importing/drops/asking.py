@@ -17,7 +17,7 @@ from contests.importing.problems.places import by_name
 from contests.importing.problems.unit_tests import AS_UNIT_TESTS, write_layout
 from contests.importing.problems.unpacking import unpacked
 from contests.models import Assignment, Drop, DropPurpose
-from contests.problems import namesakes
+from contests.problems import file_names
 from contests.problems.statements import statement_of
 from judging.files.blobs import has_content, open_file
 from judging.models import present_version
@@ -43,7 +43,7 @@ def answered(drop: Drop, found: Found, answers: Mapping[str, str]) -> Found:
     if exercise is None:
         return found
     is_replacement = drop.purpose == DropPurpose.REPLACEMENT
-    problem = namesakes.from_file(drop.contest, f"{found.name}.zip")
+    problem = file_names.from_file(drop.contest, f"{found.name}.zip")
     if is_replacement:
         problem = Assignment.objects.filter(id=drop.replaces_id).first() if drop.replaces_id else None
     with _original_of(problem) as earlier:
@@ -63,7 +63,7 @@ def answered(drop: Drop, found: Found, answers: Mapping[str, str]) -> Found:
 
     if rows[0].name == SAME_NAME and rows[0].answer == NEW_PROBLEM and answers:
         numbered = (f"{found.name}-{number}" for number in count(2))
-        name = next(name for name in numbered if not namesakes.from_file(drop.contest, f"{name}.zip"))
+        name = next(name for name in numbered if not file_names.from_file(drop.contest, f"{name}.zip"))
         found = replace(found, name=name, title=name)
     question, fault = write_layout(exercise, rows, found.folder)
     other_doubt = found.doubt.replace(found.question, "").strip()

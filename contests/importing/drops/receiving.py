@@ -19,7 +19,7 @@ from contests.importing.formats.pairs import pairs_among
 from contests.importing.formats.unit_tests.layout import TEST_WORD
 from contests.importing.problems.finding import natural_order
 from contests.models import Activity, Assignment, Drop, DropState
-from contests.problems import namesakes, packages
+from contests.problems import file_names, packages
 from contests.problems.own_types import is_own_type
 from judging.errors import Refusal
 from judging.files import clean_name
@@ -169,4 +169,4 @@ def _name_of_loose_files(uploads: Sequence[Upload], contest: Activity) -> str:
             return f"{stem}.zip"
     coming = set(contest.drops.filter(upload__isnull=False).values_list("name", flat=True))
     names = (f"Problem {number}.zip" for number in count(1))
-    return next(name for name in names if name not in coming and namesakes.from_file(contest, name) is None)
+    return next(name for name in names if name not in coming and file_names.from_file(contest, name) is None)

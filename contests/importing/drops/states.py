@@ -14,7 +14,7 @@ from config.shared.database import Clock, database_now
 from contests.errors import DropDecided, PackageRefused
 from contests.models import CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.models.drops import IN_PROGRESS, NOT_ENDED
-from contests.problems.namesakes import GENERIC_NAME, identity
+from contests.problems.file_names import GENERIC_NAME, identity
 from contests.tasks import Queue, task
 from judging.files import remove_unattached
 from judging.text import storable

@@ -12,8 +12,10 @@ from contests.importing.formats.documents import (
 )
 from contests.importing.formats.source import beginning
 from contests.importing.formats.statements import SECRET_TEXT
-from contests.importing.problems.namesakes import Files, Name, is_of_another_round
+from contests.importing.problems.names import Name
+from contests.importing.problems.namesakes import Files
 from contests.importing.problems.places import Place
+from contests.importing.problems.rounds import is_of_another_round
 from runners.agent.rules.findings import warning
 
 SHARED_PDF = "lies beside the problems, so each shows it whole as its statement."

@@ -10,7 +10,7 @@ from pathlib import Path, PurePosixPath
 from contests.importing.formats import Format, plain
 from contests.importing.formats.source import beginning
 from contests.importing.problems.places import Place
-from contests.problems.namesakes import identity
+from contests.problems.file_names import identity
 from runners.agent.packages.digests import digest_of_file
 from runners.agent.rules.findings import listed
 

@@ -24,13 +24,9 @@ from contests.importing.formats.statements import (
 )
 from contests.importing.problems.booklets import with_booklets_commands
 from contests.importing.problems.copies import is_public
-from contests.importing.problems.namesakes import (
-    Files,
-    Namesake,
-    files_by_owner,
-    says_what_it_holds,
-)
+from contests.importing.problems.namesakes import Files, Namesake, files_by_owner
 from contests.importing.problems.places import Place, Workspace, by_name
+from contests.importing.problems.rounds import says_what_it_holds
 from contests.importing.problems.unpacking import target_within
 from runners.agent.packages.icpc.domjudge import INI
 from runners.agent.packages.icpc.limits import TIMELIMIT

@@ -1,57 +1,28 @@
-"""Give each file outside all problems to the nearest problem whose name it bears."""
+"""Give each file outside all problems to the nearest problem whose name it bears.
 
-import re
+Take the problem `2019/B_Sum/`. The file `2019/tex/sum.tex` has its title, and is certain.
+`2019/tex/b.tex` has only its label, which is enough within the same round. `2019/drafts/b.tex`
+is taken too, but is not certain. `2020/tex/b.tex` is of another round, and is not taken.
+"""
+
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
+from typing import NamedTuple
 
 from contests.importing.formats import plain, rime
-from contests.importing.formats.account import JURY_WORD
 from contests.importing.formats.documents import letters_of
-from contests.importing.formats.statements import STATEMENT_WORD
+from contests.importing.problems.names import Name, names_of_file
 from contests.importing.problems.places import Place
-from contests.importing.problems.splitting import PART_OF_PACKAGE
+from contests.importing.problems.rounds import is_of_another_round, rounds_of
 
 Files = list[tuple[PurePosixPath, Path]]
 """Files with their paths in the drop."""
 
-ROLE = re.compile(r"statement|problem|prob|task|sol|solution|check|checker|en")
-"""Such a word in a name says what the file is, and not whose it is."""
 
-KIND_OF_FILE = re.compile(r"(?:la)?tex|html|pdfs?|md|texts?|src|code|judges?|jury|release")
-LABEL = re.compile(r"(?:p|prob|problem|task)?([a-z]|[0-9]{1,2})")
 MAX_NAMESAKES = 50
 """A name that more problems share fits none. An archive has a problem A in each contest."""
-
-
-@dataclass(frozen=True, slots=True)
-class Name:
-    """The spellings of a name. `B_Sum` has the label `b`, and the spellings `bsum` and `sum`."""
-
-    spellings: frozenset[str]
-    label: str = ""
-
-    @classmethod
-    def of(cls, text: str) -> Name:
-        words = [word for word in map(letters_of, plain.words_of(text)) if word]
-        telling = [word for word in words if not ROLE.fullmatch(word)]
-        spellings = {"".join(words), "".join(telling)}
-        label = LABEL.fullmatch(telling[0]) if telling else None
-        if label:
-            spellings.add("".join(telling[1:]) or label[1])
-        return cls(frozenset(spellings - {""}), label[1] if label else "")
-
-    @property
-    def has_title(self) -> bool:
-        """True if it is more than a letter or a number."""
-        return not any(map(LABEL.fullmatch, self.spellings))
-
-    def has_other_label(self, other: Name) -> bool:
-        """Return True for `A_game` and `B_game`, but not for `A_game` and `1_game`."""
-        own, others = self.label.lstrip("0"), other.label.lstrip("0")
-        are_comparable = bool(own and others) and own.isdigit() == others.isdigit()
-        return are_comparable and own != others
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,10 +35,23 @@ class Namesake:
     """False if it could as well belong to a problem that is not in the drop."""
 
 
-def spellings_among(paths: Iterable[PurePosixPath]) -> set[str]:
-    """Return all names that these files or their folders bear."""
-    names = [name for path in paths for name, _ in _names_of_file(path)]
-    return {spelling for name in names for spelling in name.spellings}
+class _Rank(NamedTuple):
+    """How well a file fits a problem. An earlier member outweighs all later ones."""
+
+    is_of_same_round: bool
+    is_ticked: bool
+    shared_folders: int
+    is_package: bool
+    """A mere folder of tests with the name of a package is most likely an export."""
+    is_exact: bool
+
+
+class _Match(NamedTuple):
+    """A problem that a file could belong to."""
+
+    place: Place
+    rank: _Rank
+    is_certain: bool
 
 
 def files_by_owner(
@@ -89,26 +73,6 @@ def files_by_owner(
             for place, is_certain in problems.owners_of(path).items():
                 owned[place].append(Namesake(path, file, is_certain))
     return owned
-
-
-def is_of_another_round(folder: PurePosixPath, problem: PurePosixPath) -> bool:
-    """Return True for a folder such as `2020/tex` or `practice`, beside `2019/A` or `final/A`."""
-    own, others = _rounds_of(problem.parent, folder), _rounds_of(folder, problem)
-    return not (own <= others or others <= own)
-
-
-def _rounds_of(folder: PurePosixPath, other: PurePosixPath) -> set[str]:
-    """Return the names on the way to a folder that could be those of a year, a day or a round."""
-    shared = {other, *other.parents}
-    names = [above.name for above in (folder, *folder.parents) if above not in shared]
-    return {letters_of(name) for name in names if not says_what_it_holds(name)}
-
-
-def says_what_it_holds(folder: str) -> bool:
-    patterns = (KIND_OF_FILE, PART_OF_PACKAGE, JURY_WORD, plain.TEST_FOLDER)
-    if any(pattern.fullmatch(folder.casefold()) for pattern in patterns):
-        return True
-    return bool(STATEMENT_WORD.match(folder)) and folder.isalpha()
 
 
 class _Problems:
@@ -135,70 +99,56 @@ class _Problems:
 
         Several readings of the same tests share a file as long as none is ticked.
         """
-        for name, is_reliable in _names_of_file(path):
-            if owners := self._best_for(name, path):
-                return {place: is_reliable and is_clear for place, is_clear in owners.items()}
+        for name, is_reliable in names_of_file(path):
+            best = _best_of(list(self._matches(name, path)))
+            if best:
+                return {match.place: is_reliable and match.is_certain for match in best}
         return {}
 
-    def _best_for(self, name: Name, path: PurePosixPath) -> dict[Place, bool]:
+    def _matches(self, name: Name, path: PurePosixPath) -> Iterator[_Match]:
         # The folder that bears the name is not that of a round.
         folder = path.parent.parent if name == Name.of(path.parent.name) else path.parent
-        ranks, is_clear = {}, {}
         for place, is_exact in self._namesakes(name).items():
             fits_by_title = is_exact and name.has_title
-            is_foreign = is_of_another_round(folder, place.path)
-            fits = fits_by_title or self._of_any_round or not is_foreign
+            is_of_same_round = not is_of_another_round(folder, place.path)
+            fits = fits_by_title or is_of_same_round or self._of_any_round
             if place.path in path.parents or not fits:
                 continue
-            nearness = len(set(path.parents) & set(place.path.parents))
-            ranks[place] = (
-                not is_foreign,
-                place.ticked,
-                nearness,
-                place.is_package,  # A mere folder of tests with its name is most likely an export.
-                is_exact,
+            rank = _Rank(
+                is_of_same_round=is_of_same_round,
+                is_ticked=place.ticked,
+                shared_folders=len(set(path.parents) & set(place.path.parents)),
+                is_package=place.is_package,
+                is_exact=is_exact,
             )
             is_trusted = fits_by_title or self._trusts(name, folder, place)
-            is_clear[place] = is_trusted and not is_foreign
-        highest = max(ranks.values(), default=None)
-        best = [place for place, rank in ranks.items() if rank == highest]
-        if len(best) > 1 and best[0].ticked:
-            return {}
-        return {place: is_clear[place] for place in best}
+            yield _Match(place, rank, is_certain=is_trusted and is_of_same_round)
 
     def _trusts(self, name: Name, folder: PurePosixPath, place: Place) -> bool:
         """Return False for a label in a folder such as `drafts/`, or with another title."""
         has_other_title = name.has_title and place in self._titled
-        lies_apart = _rounds_of(folder, place.path) - _rounds_of(place.path.parent, folder)
+        lies_apart = rounds_of(folder, place.path) - rounds_of(place.path.parent, folder)
         return not has_other_title and not lies_apart
 
     def _namesakes(self, name: Name) -> dict[Place, bool]:
         """Return the problems that a name fits, each with False if only a part of it fits."""
-        found = dict.fromkeys(self._by_spelling[name.label] if name.label else (), False)
+        # A part fits if one side's whole name is the other's label: `b_sum.tex` and the problem
+        # `B`, or `b.tex` and the problem `B_Sum`.
+        partly = set(self._by_spelling[name.label]) if name.label else set()
+        wholly: set[Place] = set()
         for spelling in name.spellings:
-            found |= dict.fromkeys(self._by_label[spelling], False)
-        for spelling in name.spellings:
-            found |= dict.fromkeys(self._by_spelling[spelling], True)
-        if len(found) > MAX_NAMESAKES:
+            partly |= self._by_label[spelling]
+            wholly |= self._by_spelling[spelling]
+        if len(partly | wholly) > MAX_NAMESAKES:
             return {}
-        for place in found:
-            if name.has_other_label(self._names[place]):
-                found[place] = False
-        return found
+        exact = {place for place in wholly if not name.has_other_label(self._names[place])}
+        return {place: place in exact for place in partly | wholly}
 
 
-def _names_of_file(path: PurePosixPath) -> Iterator[tuple[Name, bool]]:
-    """Yield the names that can say whose file it is, the likeliest first.
-
-    Each comes with False if it is only a hint.
-    """
-    is_document = plain.is_document(Path(path))
-    own = Name.of(path.stem)
-    # A problem's folder of texts can hold the jury's notes too.
-    folder_tells = not is_document or bool(STATEMENT_WORD.search(path.stem))
-    names = [(own, True), (Name.of(path.parent.name), folder_tells)]
-    # In sum/a.cpp, the folder says more than the file.
-    yield from names if own.has_title else reversed(names)
-    if not is_document:
-        # A jury calls its programs sum_slow.cpp or sum_ada.py.
-        yield Name.of(plain.words_of(path.stem)[0]), False
+def _best_of(matches: list[_Match]) -> list[_Match]:
+    """Return the matches of the highest rank. Ticked problems that tie get nothing."""
+    highest = max((match.rank for match in matches), default=None)
+    best = [match for match in matches if match.rank == highest]
+    if len(best) > 1 and best[0].rank.is_ticked:
+        return []
+    return best

@@ -5,7 +5,7 @@ from collections import Counter
 
 from contests.importing.formats import Format, plain
 from contests.importing.problems.places import Place
-from contests.problems.namesakes import identity
+from contests.problems.file_names import identity
 
 SAYS_NOTHING = re.compile(
     r"src|main|resources|files|judge|jury|problems?|tcs?|data[-_ ]?sets?",

@@ -3,7 +3,7 @@
 import re
 import shutil
 from contextlib import AbstractContextManager, nullcontext, suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from pathlib import Path, PurePosixPath
 from typing import IO
 
@@ -37,57 +37,105 @@ LETTERED = re.compile(r"([A-Za-z])|([A-Z])(?:_|\.| -|-(?!th\b)).+")
 """Names that give a problem's letter: B, B-bellows, B_bellows."""
 
 
+@dataclass(slots=True)
+class _WorkingCopy:
+    """A problem's files while they are prepared. A step that changes files must say so here."""
+
+    given: Path
+    """The copy of the dropped files."""
+    folder: Path
+    """The package for runners. It is `given`, unless that had to be converted."""
+    notes: list[str]
+    archive: Source | None
+    """The dropped ZIP, as long as `given` has the same files."""
+    has_new_statements: bool = False
+    """True if the last steps have changed `folder`, so that it must be packed anew."""
+
+    @property
+    def is_converted(self) -> bool:
+        return self.folder != self.given
+
+    def note_changes_to_given(self, notes: list[str]) -> None:
+        """Keep a step's notes. It has changed `given` if there are any."""
+        self.notes += notes
+        if notes:
+            self.archive = None
+
+
 def prepare(found: Found, *, earlier: StoredFile | None = None) -> tuple[Package, StoredFile]:
-    """Convert, check and store a problem, outside a transaction. Raises PackageRefused, and what storing a file raises.
+    """Convert, check and store a problem, outside a transaction.
 
     `earlier` is the package that an earlier release made of the same files.
+    Raises PackageRefused, and what storing a file raises.
     """
     if found.fault:
         raise PackageRefused(found.fault)
-    name = f"{found.name}.zip"
     with packages.scratch() as scratch:
         given, notes, is_completed = copy_of(found, scratch, usage=found.usage)
-        if is_completed:
-            found = replace(found, archive=None)
-        try:
-            # Converting and finding the time limit read a package's settings
-            # before it is packed and checked.
-            check_settings(given)
-            given_format = format_of(given)
-            if given_format is Format.NATIVE:
-                folder = given
-                if on_solutions := add_loose_solutions(given):
-                    found = replace(found, archive=None)
-                notes += on_solutions + account_for_package(given)
-            else:
-                folder = _converted(given, given_format, scratch / "converted", notes)
-        except Invalid as error:
-            raise packages.refusal(error.faults) from error
-        notes += _add_time_limit(folder, found.entry)
-        if folder == given and (on_limits := add_stated_limits(given)):
-            found = replace(found, archive=None)
-            notes += on_limits
-        if given_format is Format.DOMJUDGE:
-            # Its conversion only rewrites the groups, and reads no statement.
-            notes += add_stated_limits(folder)
-        on_shared_files = add_shared_files(folder, folder=found.folder, root=found.root)
-        notes += on_shared_files
-        if earlier:
-            take_earlier_statements(folder, earlier)
-        is_changed = set_aside_unreadable(folder, notes) or bool(on_shared_files)
-        files = digests(folder)
-        is_as_dropped = folder == given and not is_changed and _needs_no_repacking(found, files)
-        as_dropped = found.archive if is_as_dropped else None
-        with _opened(as_dropped or pack(folder, files, scratch / "package.zip")) as content:
-            package = packages.read(content, name=name, title=found.entry.title, copies=folder)
-            kept = packages.keep(content, name=name)
-        original = None if folder == given else _keep_original(found, given, scratch)
-        if original:
-            numbered = with_numbered_tests(files, folder)
-            package = replace(package, numbered_digest=digest_of_files(numbered))
-    digest = digest_of_files(files)
-    letter = found.entry.letter or _letter_of(found)
-    return replace(package, digest=digest, notes=tuple(notes), original=original, letter=letter, color=found.entry.color), kept
+        copy = _WorkingCopy(given, given, notes, archive=None if is_completed else found.archive)
+        given_format = _make_readable(copy, scratch)
+        _add_limits(copy, found.entry, given_format)
+        _complete_statements(copy, found, earlier)
+        return _store(copy, found, scratch)
+
+
+def _make_readable(copy: _WorkingCopy, scratch: Path) -> Format | None:
+    """Convert the problem unless runners can read it. Return the format in which it came."""
+    try:
+        # The next steps read a package's settings before it is packed and checked.
+        check_settings(copy.given)
+        given_format = format_of(copy.given)
+        if given_format is Format.NATIVE:
+            copy.note_changes_to_given(add_loose_solutions(copy.given))
+            copy.notes += account_for_package(copy.given)
+        else:
+            copy.folder = _converted(copy.given, given_format, scratch / "converted", copy.notes)
+    except Invalid as error:
+        raise packages.refusal(error.faults) from error
+    return given_format
+
+
+def _add_limits(copy: _WorkingCopy, entry: Entry, given_format: Format | None) -> None:
+    """Fill in missing limits: first from the contest's list, then from the statement."""
+    copy.notes += _add_time_limit(copy.folder, entry)
+    if not copy.is_converted:
+        copy.note_changes_to_given(add_stated_limits(copy.given))
+    elif given_format is Format.DOMJUDGE:
+        # Other conversions read the statement themselves. This one only rewrites the groups.
+        copy.notes += add_stated_limits(copy.folder)
+
+
+def _complete_statements(copy: _WorkingCopy, found: Found, earlier: StoredFile | None) -> None:
+    on_shared_files = add_shared_files(copy.folder, folder=found.folder, root=found.root)
+    copy.notes += on_shared_files
+    if earlier:
+        take_earlier_statements(copy.folder, earlier)
+    has_set_aside = set_aside_unreadable(copy.folder, copy.notes)
+    copy.has_new_statements = has_set_aside or bool(on_shared_files)
+
+
+def _store(copy: _WorkingCopy, found: Found, scratch: Path) -> tuple[Package, StoredFile]:
+    """Store the package, and after a conversion the original too."""
+    name = f"{found.name}.zip"
+    files = digests(copy.folder)
+    archive = _reusable_archive(copy, found.entry, files)
+    with _opened(archive or pack(copy.folder, files, scratch / "package.zip")) as content:
+        package = packages.read(content, name=name, title=found.entry.title, copies=copy.folder)
+        kept = packages.keep(content, name=name)
+    package = replace(
+        package,
+        digest=digest_of_files(files),
+        notes=tuple(copy.notes),
+        letter=found.entry.letter or _letter_of(found),
+        color=found.entry.color,
+    )
+    if copy.is_converted:
+        archive = copy.archive or pack(copy.given, digests(copy.given), scratch / "original.zip")
+        with _opened(archive) as content:
+            original = packages.keep(content, name=name)
+        numbered = digest_of_files(with_numbered_tests(files, copy.folder))
+        package = replace(package, original=original, numbered_digest=numbered)
+    return package, kept
 
 
 def _letter_of(found: Found) -> str:
@@ -113,13 +161,15 @@ def copy_of(found: Found, scratch: Path, *, usage: Usage) -> tuple[Path, list[st
     return given, notes + on_headers, bool(found.beside or on_headers)
 
 
-def _needs_no_repacking(found: Found, files: dict[str, str]) -> bool:
-    """Return True if every runner finds these files in the dropped ZIP, under the same names."""
-    if found.archive is None or found.entry.time_limit:
-        return False
-    with _opened(found.archive) as content, open_archive(content) as archive:
+def _reusable_archive(copy: _WorkingCopy, entry: Entry, files: dict[str, str]) -> Source | None:
+    """Return the dropped ZIP if every runner finds the package's files in it, under their names."""
+    # A listed time limit may have been written into the package.
+    if copy.archive is None or copy.is_converted or copy.has_new_statements or entry.time_limit:
+        return None
+    with _opened(copy.archive) as content, open_archive(content) as archive:
         listing = survey(archive.entries)
-        return files.keys() <= {*listing.files, *listing.links} and not uses_zstandard(content)
+        has_all = files.keys() <= {*listing.files, *listing.links}
+        return copy.archive if has_all and not uses_zstandard(content) else None
 
 
 def _converted(given: Path, found: Format | None, target: Path, notes: list[str]) -> Path:
@@ -128,11 +178,6 @@ def _converted(given: Path, found: Format | None, target: Path, notes: list[str]
         notes.append(f"{found}{CONVERTED}")
     notes += convert(given, target)
     return target
-
-
-def _keep_original(found: Found, given: Path, scratch: Path) -> StoredFile:
-    with _opened(found.archive or pack(given, digests(given), scratch / "original.zip")) as content:
-        return packages.keep(content, name=f"{found.name}.zip")
 
 
 def _add_time_limit(folder: Path, entry: Entry) -> list[str]:

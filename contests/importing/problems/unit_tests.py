@@ -15,7 +15,7 @@ from contests.importing.formats.unit_tests.modules import Modules, text_of
 from contests.importing.formats.unit_tests.roles import Exercise, Row
 from contests.importing.problems.places import Place, Workspace, by_name
 from contests.importing.problems.unpacking import target_within
-from contests.problems.namesakes import GENERIC_NAME
+from contests.problems.file_names import GENERIC_NAME
 from contests.submissions.sources import MAX_FILES
 from judging.json_documents import read_object
 from runners.agent.rules.findings import listed, warning

@@ -17,13 +17,15 @@ from contests.importing.formats.statements import SECRET_TEXT
 from contests.importing.problems.finished_zips import OTHER_ARCHIVES, finished_zips, holds_only_tests, unreadable_archives, zip_beside
 from contests.importing.problems.joining import is_for_teams
 from contests.importing.problems.listing import Entry, entries_in
-from contests.importing.problems.namesakes import Files, Name, says_what_it_holds, spellings_among
+from contests.importing.problems.names import Name, spellings_among
+from contests.importing.problems.namesakes import Files
 from contests.importing.problems.other_readings import ask_for_answers, readings_of_pairs
 from contests.importing.problems.own_tests import describes_tests
 from contests.importing.problems.places import Place, Workspace, by_name
+from contests.importing.problems.rounds import says_what_it_holds
 from contests.importing.problems.splitting import Part, foreign_folders, split
 from contests.importing.problems.unpacking import is_ignored, target_within
-from contests.problems.namesakes import identity
+from contests.problems.file_names import identity
 from runners.agent.packages.tar_reader import is_tar_name, without_ending
 from runners.agent.rules.findings import listed
 

@@ -14,7 +14,7 @@ since: a dialog, an import, a new team or the clock.
 - `pairs.py` finds twins.
 - `past.py` reads a contest as it was at an earlier moment.
 - `uses.py` finds the moment at which a secret began, and describes the result.
-- `search.py` has the rule, in `_decide`.
+- `search.py` has the rule: `_for_each_reader` for visitors, and `_decide` for each reader.
 """
 
 from contests.visibility.hidden_twins.pairs import OWN_PROBLEMS, sharing_secrets, twins_among
