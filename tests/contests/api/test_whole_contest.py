@@ -117,7 +117,6 @@ def test_a_corrected_test_changes_the_ranking_once_its_rejudging_is_applied(scri
     assert best_row(script)["solved"] == 0
 
 
-@pytest.mark.exhaustive
 def test_a_rejudging_that_is_out_of_date_says_so_and_can_be_discarded(script):
     submit(script)
     judge(script, "Accepted")
@@ -322,7 +321,6 @@ def test_the_ranking_has_the_freezes_results_unless_the_public_one_is_asked_for(
     assert post(script, f"{COURSE}/end").status_code == 409
 
 
-@pytest.mark.exhaustive
 def test_a_contest_is_deleted_after_a_question(script):
     asked = script.delete(ADDRESS).json()
 
@@ -330,6 +328,20 @@ def test_a_contest_is_deleted_after_a_question(script):
     assert Activity.objects.exists()
     assert script.delete(f"{ADDRESS}?confirm={asked['confirm']}").status_code == 204
     assert not Activity.objects.exists()
+
+
+def test_an_empty_contest_is_deleted_without_a_question(transactional_db):
+    script = program_of(UserFactory(superuser=True))
+    factories.ActivityFactory(slug="course")
+
+    assert script.delete(ADDRESS).status_code == 204
+
+
+def test_a_current_rejudging_that_changes_nothing_is_applied_without_a_question(script):
+    submit(script)
+    judge(script, "Accepted")
+
+    assert post(script, f"{rejudged(script, 'Accepted')}/apply").json()["state"] == "applied"
 
 
 def test_a_contest_with_submissions_stays(script):

@@ -2,7 +2,7 @@
 
 import pytest
 
-from contests.importing.copying import copy_teams
+from contests.importing.copying import copy_teams, parts_to_copy
 from contests.models import Assignment, TeamProfile
 from contests.models.teams import CodeState
 from contests.pools import routing
@@ -80,3 +80,14 @@ def test_a_contest_is_not_copied_into_itself(client, earlier):
     client.post(f"/admin/contests/activity/{earlier.id}/copy-problems/", {"source": earlier.id})
 
     assert Assignment.objects.count() == 2
+
+
+@pytest.mark.parametrize("has_problems", [True, False])
+def test_a_copied_part_takes_the_place_only_of_a_part_without_problems(earlier, contest, has_problems):
+    own = RoundFactory(activity=contest)
+    if has_problems:
+        routing.assign(own, factories.work().problem, slug="Z")
+
+    [copied] = parts_to_copy(contest, source=earlier).parts
+
+    assert (copied.id != own.id) == has_problems

@@ -6,6 +6,7 @@ from contests.models import Assignment
 from contests.problems.contest_settings import time_limit
 from judging import queue
 from tests import factories
+from tests.support.harness.levels import first_in_gate
 from tests.support.jobs.queue import BROKEN
 from tests.support.pages.reading import words
 from tests.support.problems.tried_problems import Bench
@@ -30,12 +31,11 @@ def limit():
     return time_limit(Assignment.objects.get(slug="B"))
 
 
-@pytest.mark.exhaustive
-@pytest.mark.parametrize(
+@first_in_gate(
     ("name", "seconds", "rules", "expected"),
     [
-        ("wrong_answer/w.c", 1.4, "{}", 3),
         ("wrong_answer/w.c", 99, "{}", 1),
+        ("wrong_answer/w.c", 1.4, "{}", 3),
         ("accepted/b.c", 1.4, "accepted/b.c: {use_for_time_limit: false}", 1),
         (SLOW, 4, f"{SLOW}: {{sample: {{permitted: [AC]}}}}", 1),
         ("mixed/m.c", 1.4, "mixed/m.c: {secret: {permitted: [AC]}}", 3),

@@ -210,7 +210,6 @@ def test_joining_a_reserved_pool_and_giving_it_back_both_ask(site, operator, doo
     assert {runner.pools for runner in runners("hall")} == {frozenset(["hall"])}
 
 
-@pytest.mark.exhaustive
 def test_reserving_and_borrowing_ask_before_a_contest_has_too_few(site, operator):
     reserving = OpenForm(operator, f"/admin/contests/activity/{site.juniors.id}/reserve/")
     borrowing = OpenForm(operator, page_of("lab") + "retag-runners/")

@@ -109,3 +109,14 @@ def test_one_failure_before_a_long_wait_for_work_does_not_count(minute):
     minute()
 
     assert known.fault_of_claims() == ""
+
+
+def test_a_shortage_ends_by_itself(minute):
+    known = troubles.Troubles()
+    known.note_unsent("A job was reported without its details.")
+
+    minute(troubles.TOLD_S - 60)
+    assert known.added_to({})["shortages"] == ["A job was reported without its details."]
+
+    minute(60)
+    assert known.added_to({})["shortages"] == []
