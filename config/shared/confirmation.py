@@ -1,22 +1,65 @@
-"""The one rule of confirming, for pages and the API: a confirmation is a digest of the consequences that were shown."""
+"""The one question before a change, for pages, the API and commands. Its sender confirms it by sending back its digest."""
 
 import hashlib
 from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any
 
-from config.shared.errors import Unconfirmed
+from config.shared.errors import Refusal
 
-
-def digest_of(consequences: object) -> str:
-    """Return a text that differs when their `repr` does. So they must hold no set, and no reading of the clock."""
-    return hashlib.sha256(repr(consequences).encode(errors="backslashreplace")).hexdigest()[:32]
-
-
-def is_confirmed(consequences: object, digest: str | None) -> bool:
-    """Return True if there are no consequences, or the digest matches them."""
-    return not consequences or digest == digest_of(consequences)
+CONFIRM = "confirm"
+"""The field in which a page or a program sends the digest."""
 
 
-def require_confirmed(consequences: Sequence[str], confirmed: str | None) -> None:
-    """Raise Unconfirmed, which is the API's 409, unless `confirmed` is their digest."""
-    if not is_confirmed(consequences, confirmed):
-        raise Unconfirmed(consequences, mark=digest_of(consequences))
+def digest_of(shown: object) -> str:
+    """Return a text that differs when the `repr` does. So the value must hold no set, and no reading of the clock."""
+    return hashlib.sha256(repr(shown).encode(errors="backslashreplace")).hexdigest()[:32]
+
+
+@dataclass(frozen=True, slots=True)
+class Question:
+    """All that must be read before a change is saved. If it is empty, nothing is asked."""
+
+    warnings: Sequence[str] = ()
+    """The sentences with which the change itself warns."""
+    key: object = None
+    """Identifies the warnings in place of their sentences, if those name times that differ at each look."""
+    effects: Sequence[Any] = ()
+    """The `Effects` that a trial of the change has found, by contest."""
+
+    @property
+    def digest(self) -> str:
+        """Return the text that confirms this question.
+
+        The warnings have a part of their own in it, because they are known, and can be checked, before the change is tried.
+        """
+        warned = self.key or list(self.warnings)
+        found = [one.identity for one in self.effects]
+        return ".".join(digest_of(part) for part in (warned, found) if part)
+
+    def is_confirmed_by(self, digest: str) -> bool:
+        """Return True if the question with this digest had all that this one has."""
+        return not self.digest or set(self.digest.split(".")) <= set(digest.split("."))
+
+
+class Unconfirmed(Refusal, code="confirmation.required"):
+    """Nothing is saved yet. Read what this change does, and then confirm it."""
+
+    def __init__(self, question: Question, *, effects_in_words: Sequence[str] = ()) -> None:
+        super().__init__()
+        self.question = question
+        self.consequences = [*question.warnings, *effects_in_words]
+
+    def document(self) -> dict[str, Any]:
+        return super().document() | {
+            "detail": "Nothing was changed. Read `consequences`. To accept them, repeat the call with this `confirm`.",
+            "consequences": self.consequences,
+            CONFIRM: self.question.digest,
+        }
+
+
+def require_confirmed(warnings: Sequence[str], digest: str | None, *, key: object = None) -> None:
+    """Raise Unconfirmed, which is the API's 409, unless there are no warnings or the digest confirms them."""
+    question = Question(warnings, key)
+    if warnings and not question.is_confirmed_by(digest or ""):
+        raise Unconfirmed(question)

@@ -4,7 +4,6 @@ Refusals are raised by the verbs, and each API and page translates them once. A 
 """
 
 import random
-from collections.abc import Sequence
 from http import HTTPStatus
 from typing import Any, ClassVar
 
@@ -29,18 +28,6 @@ class Refusal(Exception):
         """Return the refusal as the members of a problem document (RFC 9457)."""
         told = {"status": int(self.status), "title": HTTPStatus(self.status).phrase, "detail": self.detail, "code": self.code}
         return told | ({"errors": self.errors} if self.errors else {})
-
-
-class Unconfirmed(Refusal, code="confirmation.required"):
-    """Nothing was changed. Read `consequences`. To accept them, repeat the call with this `confirm`."""
-
-    def __init__(self, consequences: Sequence[str], *, mark: str) -> None:
-        super().__init__()
-        self.consequences = consequences
-        self.mark = mark
-
-    def document(self) -> dict[str, Any]:
-        return super().document() | {"consequences": list(self.consequences), "confirm": self.mark}
 
 
 class ServerBusy(Refusal, code="server.busy", status=HTTPStatus.SERVICE_UNAVAILABLE):

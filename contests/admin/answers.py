@@ -11,15 +11,15 @@ from django.http import HttpRequest
 from django.urls import reverse
 from unfold.dataclasses import SearchResult
 
+from config.shared.confirmation import Unconfirmed
 from config.shared.contests import Contests, MenuGroup
-from config.shared.errors import Unconfirmed
 from config.shared.limit import Limit
 from contests.accounts import logins
 from contests.accounts.registration import awaiting_approval
 from contests.admin import menu, search
 from contests.admin.shared import one_path, row_contest
 from contests.changes.effects import sentences_of
-from contests.changes.path import EffectsUnconfirmed, find_effects, make_change
+from contests.changes.path import find_effects, make_change
 from contests.models import Activity, Reservation, Round
 from contests.models.options import is_class
 from contests.pools import usage
@@ -108,13 +108,13 @@ class WithContests(Contests):
     def change_for_program[T](self, user: Any, row: Any, change: Callable[[], T], *, confirmed: str) -> T:
         try:
             return make_change(self.changed_by(row), change, confirmed=confirmed)
-        except EffectsUnconfirmed as question:
+        except Unconfirmed as refusal:
             limit = limit_of(user)
             with_points = user.has_perm(JURY)
             sentences: list[str] = []
-            for effects in question.effects:
+            for effects in refusal.question.effects:
                 sentences += sentences_of(effects, limit=limit, with_points=with_points)
-            raise Unconfirmed(sentences, mark=question.mark) from None
+            raise Unconfirmed(refusal.question, effects_in_words=sentences) from None
 
     def awaits_approval(self, account: Any) -> bool:
         return awaiting_approval().filter(pk=account.pk).exists()

@@ -13,8 +13,7 @@ from rest_framework.permissions import IsAuthenticated
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from config.shared.confirmation import digest_of, require_confirmed
-from config.shared.errors import Unconfirmed
+from config.shared.confirmation import require_confirmed
 from config.shared.limit import is_for_single_contests
 from config.shared.signing import signed
 from contests.accounts import joining
@@ -22,6 +21,7 @@ from contests.api.base import ContestViewSet, is_operator, only_of
 from contests.api.changes import change_if_confirmed, change_times
 from contests.api.new_contest import ActivityChangeSerializer, NewActivitySerializer, new_options, new_times
 from contests.api.responses import ActivityList, ActivityWithRounds, EnrolmentDocument, ForecastDocument
+from contests.changes.path import warn
 from contests.models import Activity, Assignment
 from contests.pools import routing
 from contests.pools.forecast import Forecast
@@ -133,13 +133,12 @@ class ActivityViewSet(ContestViewSet):
         contest = self.contest
         asked = self.validated(request.query_params, ActSerializer)
 
-        def change() -> Unconfirmed | None:
+        def change() -> None:
             teams = contest.participants.count()
             problems = Assignment.objects.filter(round__activity=contest).count()
             prepare.remove(contest.id)
-            lost = f"{many(teams, 'team')} and {many(problems, 'problem')}"
-            sentence = f"{contest.title} goes with {lost}."
-            return Unconfirmed([sentence], mark=digest_of(sentence)) if teams or problems else None
+            if teams or problems:
+                warn([f"{contest.title} goes with {many(teams, 'team')} and {many(problems, 'problem')}."])
 
         change_if_confirmed(request, contest, change, confirm=asked.get("confirm", ""))
         self.note(contest, f"{contest.title} was deleted. {asked['reason']}", DELETION)

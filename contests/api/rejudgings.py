@@ -12,12 +12,11 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from config.shared.admin.forms import NO_REASON
-from config.shared.confirmation import digest_of
-from config.shared.errors import Unconfirmed
 from contests.admin.rejudgings.views import rejudgings_of
 from contests.admin.submissions.rejudge_dialogs import organization_for
 from contests.api.base import ContestViewSet
 from contests.api.changes import change_if_confirmed
+from contests.changes.path import warn
 from contests.submissions.outdated_rejudgings import count_outdated
 from contests.submissions.rejudgings import discard
 from contests.visibility.lookups import submissions_in
@@ -99,12 +98,11 @@ class RejudgingViewSet(ContestViewSet):
         row = self._one(batch)
         asked = self.validated(request.data, ActSerializer)
 
-        def change() -> Unconfirmed | None:
+        def change() -> None:
             outdated = count_outdated(row)
             rejudging.apply(batch, by=actor(request))
-            judged = many(outdated, "submission")
-            sentence = f"{judged} would have a verdict from earlier tests or limits."
-            return Unconfirmed([sentence], mark=digest_of(sentence)) if outdated else None
+            if outdated:
+                warn([f"{many(outdated, 'submission')} would have a verdict from earlier tests or limits."])
 
         change_if_confirmed(request, row, change, confirm=asked.get("confirm", ""))
         self.note(row, f"Applied. {asked['reason']}")

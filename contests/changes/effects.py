@@ -5,15 +5,14 @@ from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 from typing import NamedTuple, Self
 
-from config.shared.confirmation import digest_of
 from config.shared.limit import Limit, reaches
 from contests.changes.points import TeamChange, summary_of, words_for
 from contests.models import Activity
 
 MOST_NAMED = 300
-"""More teams than these are counted. The mark leaves out their points, which change with every verdict."""
+"""More teams than these are counted. The digest leaves out their points, which change with every verdict."""
 FEW_TEAMS = 5
-"""Beyond these, the mark leaves out other minutes for a solved problem. An interruption changes those of every new solution."""
+"""Beyond these, the digest leaves out other minutes for a solved problem. An interruption changes those of every new solution."""
 PROBLEMS = "\0"
 """Stands for "problem A" or "problems A, B" in a sentence. No stored text can have this character."""
 
@@ -80,11 +79,6 @@ class Effects:
 def secrets_in(effects: Sequence[Effects]) -> set[Activity]:
     """Return the contests whose secrets hide a problem from teams after the change."""
     return {sentence.secret_of for one in effects for sentence in one.sentences if sentence.secret_of}
-
-
-def mark_of(effects: Sequence[Effects]) -> str:
-    """Return a text that differs when the effects do."""
-    return digest_of([one.identity for one in effects])
 
 
 def sentences_of(effects: Effects, *, limit: Limit | None, with_points: bool = True) -> Iterator[str]:

@@ -1,37 +1,29 @@
-"""Make a change to contests, once its effects are confirmed.
+"""Make a change to contests, once its question is confirmed.
 
-A change is a function that only writes to the database. It is called in a transaction. If that can have effects, it is rolled back,
-the effects are worked out, and the function is called again to save.
+A change is a function that only writes to the database. It is called in a transaction. If it warns or can have effects, it is
+rolled back, the effects are worked out, and the function is called again to save.
 """
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from uuid import UUID
 
 from django.db import transaction
 
+from config.shared.confirmation import Question, Unconfirmed
 from config.shared.turns import take_turn
 from contests.changes import hiding
-from contests.changes.effects import Effects, Topic, mark_of
+from contests.changes.effects import Effects, Topic
 from contests.changes.trial import Trial, read_trial
 from contests.scoreboard.changes import write_records
 from contests.situations.setup import read_setup
-from judging.errors import Refusal, StorageBusy
+from judging.errors import StorageBusy
 from judging.transactions import joint_transaction, one_read
 
 MOST_ATTEMPTS = 5
 """Each further one means that another request changed the contest, or a team sent something, meanwhile."""
-
-
-class EffectsUnconfirmed(Refusal, code="contest.effectsUnconfirmed"):
-    """Nothing is saved yet. Read what this change does, and then confirm it."""
-
-    def __init__(self, effects: Sequence[Effects]) -> None:
-        super().__init__()
-        self.effects = effects
-        self.mark = mark_of(effects)
 
 
 class SentMeanwhile(StorageBusy):
@@ -43,6 +35,7 @@ class Attempt:
     """One call of a change. A dialog with a preview of its own notes here what that has `said`, and if it `must_ask`."""
 
     can_ask: bool
+    question: Question = field(default_factory=Question)
     said: set[Topic] = field(default_factory=set)
     must_ask: bool = False
     wants_exact_numbers: bool = False
@@ -57,12 +50,19 @@ def current_attempt() -> Attempt:
     return _attempt.get() or Attempt(can_ask=False)
 
 
+def warn(warnings: Sequence[str], *, key: object = None) -> None:
+    """Give the change under way its warnings. It goes on writing, and is rolled back unless they are confirmed."""
+    attempt = _attempt.get()
+    assert attempt, "Outside of `make_change`, nobody would be asked."
+    attempt.question = Question(warnings, key)
+
+
 def make_change[T](contests: Collection[UUID], change: Callable[[], T], *, confirmed: str | None = None) -> T:
     """Save a change in one transaction, and return its result. Inside another change it is a part of that.
 
-    `confirmed` is the mark of the effects that the sender has read, or empty. With None nothing is asked,
+    `confirmed` is the digest of the question that the sender has read, or empty. With None nothing is asked,
     because the sender has said yes to whatever follows, or because the change does only what it names.
-    Raises what the change raises, EffectsUnconfirmed, StorageBusy.
+    Raises what the change raises, Unconfirmed, StorageBusy.
     """
     if _attempt.get() is not None:
         return change()
@@ -72,11 +72,12 @@ def make_change[T](contests: Collection[UUID], change: Callable[[], T], *, confi
         attempt = Attempt(can_ask=confirmed is not None, wants_exact_numbers=not was_outdated)
         try:
             with _turn(contests, attempt):
-                if not attempt.can_ask:
+                if confirmed is None:
                     return change()
                 result, trials = _try(contests, change, attempt)
                 basis = [trial.basis for trial in trials]
-                is_settled = not attempt.must_ask and (not trials or basis == checked)
+                is_warned = attempt.must_ask or not attempt.question.is_confirmed_by(confirmed)
+                is_settled = not is_warned and (not trials or basis == checked)
                 transaction.set_rollback(not is_settled)
         except SentMeanwhile:
             # The next attempt knows that submission, and so asks or refuses in the change's own words.
@@ -84,9 +85,9 @@ def make_change[T](contests: Collection[UUID], change: Callable[[], T], *, confi
             continue
         if is_settled:
             return result
-        effects = _effects_of(trials)
-        if attempt.must_ask or (effects and mark_of(effects) != confirmed):
-            raise EffectsUnconfirmed(effects)
+        question = replace(attempt.question, effects=_effects_of(trials))
+        if attempt.must_ask or not question.is_confirmed_by(confirmed):
+            raise Unconfirmed(question)
         checked = basis
     raise StorageBusy("Others are changing this contest right now. Nothing was saved; try again.")
 

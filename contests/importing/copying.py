@@ -20,8 +20,8 @@ from contests.problems.letters import letter_at
 from contests.problems.trials import prove_later
 from contests.schedule.copied_times import AddParts, Shift
 from contests.schedule.part_changes import AddProblems
-from contests.schedule.plan import Consent, Plan
-from contests.schedule.store import AS_REQUESTED, lock_contest, save_change, schedule_of
+from contests.schedule.plan import Plan
+from contests.schedule.store import lock_contest, save_change, schedule_of
 from contests.schedule.values import PartTimes, PlacedProblem, Schedule
 from contests.scoreboard.board import assignments_of
 from contests.visibility.access import Role, access_to, clock_start, has_started
@@ -136,23 +136,23 @@ def _lacking(contest: Activity, source: Activity) -> list[tuple[Assignment, str]
     return [(task, next(letters)) for task in assignments_of(source).exclude(problem__in=mine.values("problem"))]
 
 
-def copy_problems(contest: UUID, consent: Consent = AS_REQUESTED, *, source: Activity, part: Round | None = None) -> Plan:
-    """Use the problems of another contest in one part of this one, after its own. Raises Unconfirmed."""
+def copy_problems(contest: UUID, *, source: Activity, part: Round | None = None) -> Plan:
+    """Use the problems of another contest in one part of this one, after its own."""
     with one_transaction():
         row = lock_contest(contest)
         part = part or row.rounds.first() or Round.objects.create(activity=row, title="Contest")
-        return _add(row, problems_to_copy(row, source=source, part=part), consent, source=source)
+        return _add(row, problems_to_copy(row, source=source, part=part), source=source)
 
 
-def copy_parts(contest: UUID, consent: Consent = AS_REQUESTED, *, source: Activity) -> Plan:
-    """Use the problems of another contest in this one too, each in a copy of its part. Raises TimesRefused, Unconfirmed."""
+def copy_parts(contest: UUID, *, source: Activity) -> Plan:
+    """Use the problems of another contest in this one too, each in a copy of its part. Raises TimesRefused."""
     with one_transaction():
         row = lock_contest(contest)
-        return _add(row, parts_to_copy(row, source=source), consent, source=source)
+        return _add(row, parts_to_copy(row, source=source), source=source)
 
 
-def _add(row: Activity, change: AddProblems | AddParts, consent: Consent, *, source: Activity) -> Plan:
-    plan = save_change(row, change, consent)
+def _add(row: Activity, change: AddProblems | AddParts, *, source: Activity) -> Plan:
+    plan = save_change(row, change)
     tasks = assignments_of(source).select_related("lane", "version").in_bulk()
     parts = row.rounds.in_bulk()
     ids = problem_ids(source)

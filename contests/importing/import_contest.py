@@ -25,7 +25,7 @@ from contests.models import Activity, Participant, TeamProfile
 from contests.models.options import ContestKind
 from contests.schedule.copied_times import SetTimesAndParts, Shift
 from contests.schedule.plan import Plan
-from contests.schedule.store import AS_REQUESTED, lock_contest, preview, write_plan
+from contests.schedule.store import lock_contest, preview, write_plan
 from contests.schedule.values import KEEP, PartTimes, Schedule, shifted
 from contests.standings.late import LatePenalty
 from contests.visibility.access import has_started
@@ -124,7 +124,7 @@ def plan_times(package: ContestPackage, contest: Activity, *, past_start: bool =
     imported = {str(part.id) for part in plan.after.parts[: len(package.rules.own.parts)]}
     if cancelled := [part for part in plan.cancelled if part.after.id not in imported]:
         raise PackageRefused(f"With the package's times, the contest ends before {cancelled[0].after.title}. Change that part first.")
-    if not plan.is_confirmed_by(AS_REQUESTED):
+    if plan.stop_counting:
         raise PackageRefused("The package's times would change results. Set the times with Change times first.")
     return plan
 

@@ -1,10 +1,9 @@
-"""Work out a change of times: the new schedule, its consequences, and whether the jury must confirm them. Pure."""
+"""Work out a change of times: the new schedule, its consequences, and those that the jury must confirm. Pure."""
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 
-from config.shared.confirmation import digest_of, is_confirmed
 from contests.errors import SentOutside, TimesRefused
 from contests.schedule import consequences
 from contests.schedule.consequences import PartChange, ProblemChange, WindowChange
@@ -13,16 +12,6 @@ from contests.schedule.values import Change, PartTimes, Schedule, SentSubmission
 from contests.standings.timetable import Part
 from contests.visibility.access import Phase, has_ended, has_started
 from judging.text import many
-
-
-@dataclass(frozen=True, slots=True)
-class Consent:
-    """What the sender of a change has confirmed.
-
-    `seen` is the mark of the plan that a dialog showed. It is empty for a caller that cannot be asked, such as the Contest API.
-    """
-
-    seen: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -172,19 +161,6 @@ class Plan:
 
     def _has_parts_that_move(self) -> bool:
         return any((part.opens_at or part.closes_at) and part not in self.before.parts for part in self.after.parts)
-
-    @property
-    def mark(self) -> str:
-        """Return a text that differs when the warnings do."""
-        return digest_of(self.warnings)
-
-    def is_confirmed_by(self, consent: Consent) -> bool:
-        """Return True if the change can be saved without asking."""
-        if self.change.is_dictated:
-            return True
-        if consent.seen:
-            return is_confirmed(self.warnings, consent.seen)
-        return not self.stop_counting
 
 
 def plan_change(before: Schedule, change: Change, submissions: Sequence[SentSubmission], now: datetime) -> Plan:

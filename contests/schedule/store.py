@@ -33,7 +33,7 @@ from contests.models.contests import LatePeriod
 from contests.pools import routing
 from contests.schedule.consequences import frozen_since, problem_changes
 from contests.schedule.contest_changes import FollowTimes
-from contests.schedule.plan import Consent, Plan, plan_change
+from contests.schedule.plan import Plan, plan_change
 from contests.schedule.values import Change, PartTimes, Pause, PlacedProblem, Schedule, SentSubmission, Stop, TeamInPart
 from contests.scoreboard.stored import assignments_of
 from contests.visibility.access import withheld_parts
@@ -45,25 +45,16 @@ from judging.senders import after_senders
 from judging.transactions import one_transaction
 
 CONTEST_COLUMNS = ("title", "opens_at", "closes_at", "freeze_at", "thaw_at")
-AS_REQUESTED = Consent()
 LEFT_OUT_AS_LATE = Q(kind__in=AFTER_THE_END, submission__excluded_reason=TOO_LATE)
 """A late submission that the jury excluded for a reason of its own is not among these."""
 
 
-class Unconfirmed(Refusal, code="contest.unconfirmed"):
-    """Nothing is saved yet. This change has consequences that you must confirm."""
-
-    def __init__(self, plan: Plan) -> None:
-        super().__init__()
-        self.plan = plan
-
-
-def change_times(contest: UUID, change: Change, consent: Consent = AS_REQUESTED) -> Plan:
-    """Lock the contest, plan the change under the lock, and save it. Raises what `plan_change` raises, Unconfirmed."""
+def change_times(contest: UUID, change: Change) -> Plan:
+    """Lock the contest, plan the change under the lock, and save it. Raises what `plan_change` raises."""
 
     def write() -> Plan:
         with one_transaction():
-            return save_change(lock_contest(contest), change, consent)
+            return save_change(lock_contest(contest), change)
 
     return make_change([contest], write)
 
@@ -76,17 +67,15 @@ def lock_contest(contest: UUID) -> Activity:
     return row
 
 
-def save_change(row: Activity, change: Change, consent: Consent = AS_REQUESTED) -> Plan:
+def save_change(row: Activity, change: Change) -> Plan:
     """Do what `change_times` does with a locked contest, for a caller that changes more in the same transaction."""
     plan = preview(row, change)
-    if not plan.is_confirmed_by(consent):
-        raise Unconfirmed(plan)
     write_plan(row, plan)
     return plan
 
 
 def write_plan(row: Activity, plan: Plan) -> None:
-    """Write a confirmed plan. The contest must have been locked since before it was planned.
+    """Write a plan. The contest must have been locked since before it was planned.
 
     At the commit it raises SentMeanwhile, if the plan does not hold for the submissions that came in since.
     """

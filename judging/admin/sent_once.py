@@ -26,7 +26,7 @@ from judging.models import KeptAnswer
 from judging.transactions import joint_transaction, side_write
 
 FORM_KEY = "form_key"
-NOT_TYPED = NOT_STORED | {FORM_KEY, FORM_TOKEN, SHOWS_QUESTIONS, "effects_seen", "confirm", "anyway", "csrfmiddlewaretoken"}
+NOT_TYPED = NOT_STORED | {FORM_KEY, FORM_TOKEN, SHOWS_QUESTIONS, "confirm", "anyway", "csrfmiddlewaretoken"}
 SAVED_ALREADY = "This was saved already. Reload the page to see it."
 UNDER_WAY = b"under way"
 TWIN_WAIT_SECONDS = 5

@@ -1,17 +1,19 @@
 """Mixins for a form that must be confirmed. A program that posts it is asked the same as a person."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import cached_property
 from typing import Any
 
 from django import forms
 from django.contrib.auth import authenticate
+from django.http import HttpRequest
 from django.utils import timezone
 from unfold.widgets import UnfoldAdminPasswordWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin.forms import ActionForm
-from config.shared.confirmation import digest_of, is_confirmed
+from config.shared.confirmation import CONFIRM, Question
 
 CHANGED = "Something has changed since you last saw this. Check the current details shown here."
 PASSWORD_LASTS = timedelta(minutes=10)
@@ -20,7 +22,12 @@ PASSWORD_GIVEN_AT = "sworn_at"
 
 def agrees_to_all(posted: Mapping[str, Any]) -> bool:
     """Return True if a program says yes to whatever follows. A page never does, because it always sends `confirm`."""
-    return "confirm" not in posted and str(posted.get("anyway")).lower() in ("on", "true", "1")
+    return CONFIRM not in posted and str(posted.get("anyway")).lower() in ("on", "true", "1")
+
+
+def question_in(request: HttpRequest) -> Question:
+    """Return the question that the request's change has raised, or an empty one."""
+    return getattr(request, "question", Question())
 
 
 class ConfirmWarningsMixin(ActionForm):
@@ -40,8 +47,8 @@ class ConfirmWarningsMixin(ActionForm):
         return self.get_consequences() if self.warns_on_opening and not self.is_bound else []
 
     @property
-    def warnings_digest(self) -> str:
-        return digest_of(self.warnings) if self.warnings else ""
+    def question_digest(self) -> str:
+        return replace(question_in(self.request), warnings=self.warnings).digest
 
     def full_clean(self) -> None:
         super().full_clean()
@@ -52,11 +59,11 @@ class ConfirmWarningsMixin(ActionForm):
         """Add errors, unless the present consequences are the confirmed ones."""
         if agrees_to_all(self.data):
             return
-        anyway = self.cleaned_data.get("anyway")
+        digest = self.data.get(CONFIRM, "") if self.cleaned_data.get("anyway") else ""
         self.warnings = self.get_consequences()
-        if is_confirmed(self.warnings, self.data.get("confirm") if anyway else None):
+        if Question(self.warnings).is_confirmed_by(digest):
             return
-        if anyway and self.data.get("confirm"):
+        if digest:
             self.add_error(None, CHANGED)
         # The switch comes back off: it was about other warnings.
         self.data = self.data.copy()
@@ -69,7 +76,10 @@ class ConfirmWarningsMixin(ActionForm):
 
 
 class ConfirmSummaryMixin(ActionForm):
-    """Refuse a form whose summary has changed since it was shown."""
+    """Refuse a form whose summary has changed since it was shown.
+
+    This asks no question: a program that sends no `seen` is not refused, and one that sends it is, also with `anyway`.
+    """
 
     seen = forms.CharField(required=False, max_length=100, widget=forms.HiddenInput)
     changed_message = CHANGED

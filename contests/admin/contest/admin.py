@@ -161,17 +161,12 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     state = column("State", lambda row: html.badge(*_state(row, at=row.now)))
     runners = column("Judged by", lambda row: ability(following(row)) if row.pk else html.NOTHING)
 
-    def get_fields(self, request: HttpRequest, obj: Any = None) -> Any:
-        """Add the hidden mark of what was confirmed, which an account that can only read would see as a row."""
-        fields = super().get_fields(request, obj)
-        return [*fields, "seen"] if self.has_change_permission(request, obj) else fields
-
     def save_model(self, request: HttpRequest, obj: Any, form: Any, change: Any) -> None:
         """Write the times by their plan, and of the rest what was edited."""
         if form.plan:
             store.write_plan(obj, form.plan)
             messages.info(request, SavedChange(form.plan).message("The times were changed."))
-        obj.save(update_fields=[name for name in form.changed_data if name not in {*TIMES, "seen"}])
+        obj.save(update_fields=[name for name in form.changed_data if name not in TIMES])
 
     def save_formset(self, request: HttpRequest, form: Any, formset: Any, change: Any) -> None:
         """Rounds, each by what was edited of it."""

@@ -15,7 +15,7 @@ from config.shared.database import database_now
 from contests.admin.shared.time_change import SavedChange, TimeChangeForm, switch
 from contests.models import Interruption
 from contests.schedule.clock_changes import GoOn, Interrupt, TakeBack
-from contests.schedule.plan import Consent, Plan
+from contests.schedule.plan import Plan
 from contests.schedule.values import Change
 from contests.site.wording import worded
 from contests.visibility.access import has_ended
@@ -37,7 +37,7 @@ class MovingEndForm(TimeChangeForm, ReasonForm):
             self.fields[self.switch_name].initial = False
             self.fields[self.switch_name].help_text = "The end has passed. If you turn this on, the clock runs again until the new end."
 
-    def save(self, write: Callable[[Consent], Plan] | None = None) -> SavedChange:
+    def save(self, write: Callable[[], Plan] | None = None) -> SavedChange:
         """If only the moving is refused, show the dialog with the switch off, so that the next click saves the rest."""
         try:
             return super().save(write)

@@ -1,22 +1,22 @@
 """Django's own forms for a contest and for a new part. They change times as the dialogs do."""
 
+from dataclasses import replace
 from typing import Any
 
 from django import forms
 from django.http import HttpRequest
 
-from config.shared.admin.confirmation import agrees_to_all
+from config.shared.admin.confirmation import question_in
 from config.shared.admin.merging import refusal_of
 from config.shared.pages.not_done import note_question
 from contests.admin.runners.pool_fields import PoolsModelForm
-from contests.admin.shared.consequences import consequences_of, topics_of
-from contests.admin.shared.time_change import NO_PLAN, refusal_text
-from contests.changes.path import current_attempt
+from contests.admin.shared.consequences import consequences_of, warn_of
+from contests.admin.shared.time_change import refusal_text
 from contests.models import Activity
 from contests.schedule import store
 from contests.schedule.contest_changes import SetTimes
 from contests.schedule.part_changes import SavePart
-from contests.schedule.plan import Consent, Plan
+from contests.schedule.plan import Plan
 from contests.schedule.values import Change
 from contests.visibility.access import Window
 from judging.errors import Refusal
@@ -40,8 +40,6 @@ class PlannedForm(PoolsModelForm):
 class ActivityForm(PlannedForm):
     """What judging needs to know of a contest. Its director's own settings are on the contest's page Settings."""
 
-    seen = forms.CharField(required=False, max_length=100, initial=NO_PLAN, widget=forms.HiddenInput)
-    data: Any
     request: HttpRequest
 
     class Meta:
@@ -52,6 +50,10 @@ class ActivityForm(PlannedForm):
             "grain": "This cannot be changed once the contest has problems.",
         }
 
+    @property
+    def question_digest(self) -> str:
+        return replace(question_in(self.request), key=self.plan and self.plan.warnings).digest
+
     def clean(self) -> dict[str, Any]:
         """Plan new times. Submissions stop counting only through Change times, which asks for a reason."""
         said = super().clean() or {}
@@ -61,18 +63,11 @@ class ActivityForm(PlannedForm):
         plan = self.plan_for(self.instance, SetTimes(start, end))
         if plan.stop_counting:
             raise forms.ValidationError([*consequences_of(plan), "Nothing was saved. To make this change anyway, use Change times."])
-        attempt = current_attempt()
-        is_confirmed = agrees_to_all(self.data) or plan.is_confirmed_by(Consent(said["seen"] or NO_PLAN))
-        if refusal_of(self.request) or not (is_confirmed or attempt.can_ask):
-            note_question(self.request)
-            self.data = self.data.copy()
-            self.data["seen"] = plan.mark
-            # The one path's own refusal says this too.
-            unsaved = [] if refusal_of(self.request) else ["Nothing is saved yet. Save again to confirm."]
-            raise forms.ValidationError([*consequences_of(plan, contest=self.instance), *unsaved])
-        attempt.must_ask = not is_confirmed
-        attempt.said |= topics_of(plan)
         self.plan = plan
+        if refusal_of(self.request):
+            note_question(self.request)
+            raise forms.ValidationError(list(consequences_of(plan, contest=self.instance)))
+        warn_of(plan)
         return said
 
 

@@ -10,6 +10,7 @@ from config.shared.admin import html
 from contests.admin.shared.late_work import effects_on_results, terms_of_late_work
 from contests.admin.shared.reopening import reopening_in_words
 from contests.changes.effects import Topic
+from contests.changes.path import current_attempt, warn
 from contests.models import Activity, ContestSubmission, Participant
 from contests.schedule.consequences import Exposure, PartChange, ProblemChange, WindowChange, frozen_since
 from contests.schedule.contest_changes import AddMinutes, EndNow
@@ -56,14 +57,17 @@ def consequences_of(plan: Plan, *, is_saved: bool = False, contest: Activity | N
         yield FREEZE_IGNORES_WINDOWS
 
 
-def topics_of(plan: Plan) -> set[Topic]:
-    """Return the effects that these sentences name. The one path asks about all others."""
-    topics = {Topic.DEADLINES}
+def warn_of(plan: Plan, sentences: Sequence[str] = ()) -> None:
+    """Give the change under way the warnings of its plan. A page words the plan itself, and needs no `sentences`."""
+    if plan.warnings:
+        warn(sentences, key=plan.warnings)
+    # The plan's sentences name these effects, so the question leaves them out.
+    said = current_attempt().said
+    said.add(Topic.DEADLINES)
     if plan.opened:
-        topics.add(Topic.OPENED_PROBLEMS)
+        said.add(Topic.OPENED_PROBLEMS)
     if plan.ends_freeze or plan.exam_results_revealed:
-        topics.add(Topic.REVEALED_RESULTS)
-    return topics
+        said.add(Topic.REVEALED_RESULTS)
 
 
 def effects_on_parts(plan: Plan) -> Iterator[str]:

@@ -11,29 +11,25 @@ from django.contrib import messages
 from django.http import HttpRequest
 
 from config.shared.admin.confirmation import agrees_to_all
+from config.shared.confirmation import CONFIRM, Question, Unconfirmed
 from config.shared.limit import reaches
 from config.shared.pages.not_done import note_question
-from contests.changes.effects import Effects, mark_of, secrets_in, sentences_of
+from contests.changes.effects import Effects, secrets_in, sentences_of
 from contests.changes.hiding import allowing, may_allow
-from contests.changes.path import EffectsUnconfirmed, make_change
+from contests.changes.path import make_change
 from contests.models import Activity
 from contests.visibility.lookups import limit_of
 from judging.errors import Refusal
 
-EFFECTS_SEEN = "effects_seen"
 ALLOW_TWINS = "allow_twins"
 
 
 @dataclass(frozen=True)
-class Question:
-    """The effects that a form shows. Sending it with their `mark` confirms them."""
+class ShownEffects:
+    """The effects of a question, in the words that this request's operator may read."""
 
     request: HttpRequest
     effects: Sequence[Effects]
-
-    @property
-    def mark(self) -> str:
-        return mark_of(self.effects)
 
     @cached_property
     def contests(self) -> list[tuple[str, list[str]]]:
@@ -72,7 +68,8 @@ class Question:
 
 def show_effects(request: HttpRequest, effects: Sequence[Effects]) -> None:
     """Let this request's form show these effects: operators/shared/question.html."""
-    request.question = Question(request, effects)  # type: ignore[attr-defined]
+    request.question = Question(effects=effects)  # type: ignore[attr-defined]
+    request.shown_effects = ShownEffects(request, effects)  # type: ignore[attr-defined]
 
 
 @contextmanager
@@ -80,9 +77,9 @@ def asking_in(request: HttpRequest) -> Iterator[str | None]:
     """Provide what the request has `confirmed`, for `make_change`. After a Refusal, the caller shows its form with the question."""
     try:
         with allowing(partial(may_allow, request.user) if ALLOW_TWINS in request.POST else None):
-            yield None if agrees_to_all(request.POST) else request.POST.get(EFFECTS_SEEN, "")
-    except EffectsUnconfirmed as refusal:
-        show_effects(request, refusal.effects)
+            yield None if agrees_to_all(request.POST) else request.POST.get(CONFIRM, "")
+    except Unconfirmed as refusal:
+        show_effects(request, refusal.question.effects)
         note_question(request)
         raise
 

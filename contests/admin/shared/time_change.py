@@ -16,22 +16,23 @@ from django.utils.safestring import SafeString
 from unfold.widgets import UnfoldBooleanSwitchWidget
 
 from config.shared.admin import html
-from config.shared.admin.confirmation import agrees_to_all
+from config.shared.admin.confirmation import question_in
 from config.shared.admin.forms import ActionForm
 from config.shared.admin.merging import GONE_MEANWHILE, UNREADABLE, refusal_of
+from config.shared.confirmation import CONFIRM, Unconfirmed
 from config.shared.pages.not_done import note_question
 from config.shared.signing import actor
-from contests.admin.shared.consequences import consequences_of, late_but_in_time, topics_of
+from contests.admin.shared.consequences import consequences_of, late_but_in_time, warn_of
 from contests.admin.shared.opened_dialog import Moment, OpenedDialog, present_moment, read_opened, who_changed_what
 from contests.changes.hiding import hidden_letters
-from contests.changes.path import EffectsUnconfirmed, current_attempt
+from contests.changes.path import current_attempt
 from contests.errors import TimesRefused
 from contests.models import Activity, Round
 from contests.models.options import is_class
 from contests.schedule import store
 from contests.schedule.outcomes import ends_alike, outcome_of, without_other_teams
 from contests.schedule.part_changes import KeepTimes
-from contests.schedule.plan import Consent, Plan
+from contests.schedule.plan import Plan
 from contests.schedule.values import Change, Schedule
 from contests.site.wording import worded
 from judging.errors import Refusal
@@ -39,8 +40,6 @@ from judging.text import many
 
 COUNT_PERMISSION = "judging.exclude_submission"
 COUNT_REASON = "The deadline was extended."
-NO_PLAN = "none"
-"""The mark of a dialog that has shown no consequences."""
 TIME_HAS_PASSED = "Since you opened this dialog, the clock has reached a deadline, the freeze or the reveal of the scoreboard."
 READ_AGAIN = "Read the new result below, and save again if you still want it."
 
@@ -88,8 +87,6 @@ class TimeChangeForm(ActionForm):
 
     opened = forms.CharField(required=False, widget=forms.HiddenInput)
     """A signed `OpenedDialog`."""
-    seen = forms.CharField(required=False, max_length=100, widget=forms.HiddenInput)
-    """The mark of the plan whose warnings the dialog has shown."""
     offers_counting = False
     """True if the change can extend a deadline past submissions that were late."""
     data: Any
@@ -101,7 +98,6 @@ class TimeChangeForm(ActionForm):
         if not self.is_bound:
             moment = present_moment(self.contest)
             self.shown = self._plan_or_none(self.proposed())
-            self.initial["seen"] = self.shown.mark if self.shown else NO_PLAN
             schedule = self.shown.before if self.shown else store.schedule_of(self.contest)
             # Django calls it when the dialog is rendered, and subclasses have settled their fields by then.
             self.initial["opened"] = partial(self._stamp, schedule, moment)
@@ -118,6 +114,13 @@ class TimeChangeForm(ActionForm):
     def team(self) -> str | None:
         """Return the id of the team whose own time changes, if the dialog is about one."""
         return None
+
+    @property
+    def question_digest(self) -> str:
+        """Return the digest of the plan that is shown. A dialog that only comes back with a mistake keeps the one that it had."""
+        if self.shown is None:
+            return str(self.data.get(CONFIRM, ""))
+        return replace(question_in(self.request), key=self.shown.warnings).digest
 
     def describe(self, cleaned_data: dict[str, Any]) -> Change:
         """Return the change that valid fields ask for."""
@@ -212,7 +215,7 @@ class TimeChangeForm(ActionForm):
             # It is written all the same, and rolled back, so that one question has the news and the effects.
             attempt.must_ask = True
             return
-        if isinstance(refusal_of(self.request), EffectsUnconfirmed):
+        if isinstance(refusal_of(self.request), Unconfirmed):
             # The news says more than the general request to confirm.
             self.errors.pop(NON_FIELD_ERRORS, None)
         if plan:
@@ -276,17 +279,17 @@ class TimeChangeForm(ActionForm):
             return [refusal_text(refusal, self.contest)]
         return []
 
-    def save(self, write: Callable[[Consent], Plan] | None = None) -> SavedChange:
+    def save(self, write: Callable[[], Plan] | None = None) -> SavedChange:
         """Save the change, or `write` it where more belongs into its transaction. Raises a Refusal, which the dialog shows."""
         assert self.described is not None
-        consent = Consent(self.cleaned_data["seen"] or NO_PLAN)
         try:
-            plan = self._write(write or partial(store.change_times, self.contest.id, self.described), consent)
+            plan = write() if write else store.change_times(self.contest.id, self.described)
         except TimesRefused as refusal:
             if refusal.field not in self.fields:
                 raise
             self.add_error(refusal.field, refusal_text(refusal, self.contest))
             raise Refusal("Nothing was saved.") from refusal
+        warn_of(plan)
         secret = hidden_letters(self.contest) if plan.opened else ()
         if not self.cleaned_data.get("count_late"):
             return SavedChange(plan, secret=secret)
@@ -297,26 +300,10 @@ class TimeChangeForm(ActionForm):
     def _tell_newer(self, counted: int) -> None:
         messages.success(self.request, f"Also counted: {many(counted, 'late submission')} that came in while this was saved.")
 
-    def _write(self, write: Callable[[Consent], Plan], consent: Consent) -> Plan:
-        attempt = current_attempt()
-        try:
-            plan = write(consent)
-        except store.Unconfirmed as refusal:
-            if not (attempt.can_ask or agrees_to_all(self.data)):
-                self._ask_again(refusal.plan)
-                raise
-            # Without a yes it is rolled back, so that one question has the plan's warnings and the effects.
-            plan = write(Consent(refusal.plan.mark))
-            attempt.must_ask = attempt.can_ask
-        attempt.said |= topics_of(plan)
-        return plan
-
     def _ask_again(self, plan: Plan) -> None:
         """Show this plan, so that the same form, sent again, is saved."""
         note_question(self.request)
         self.shown = plan
-        self.data = self.data.copy()
-        self.data["seen"] = plan.mark
         self.submit = "Save anyway" if plan.stop_counting or plan.has_side_effects else "Confirm"
 
     def get_summary(self) -> Iterator[object]:
@@ -329,8 +316,8 @@ class TimeChangeForm(ActionForm):
         if not self.is_bound and "preview" in self.request.GET:
             return self._previewed()
         plan = self.shown or self._plan_or_none(self.described)
-        question = getattr(self.request, "question", None)
-        secret = question.hidden_in(self.contest) if question else ()
+        effects = getattr(self.request, "shown_effects", None)
+        secret = effects.hidden_in(self.contest) if effects else ()
         return list(consequences_of(plan, contest=self.contest, secret=secret)) if plan else []
 
     def _previewed(self) -> list[str]:

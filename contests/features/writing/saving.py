@@ -86,7 +86,7 @@ def shown_content(assignment: Assignment, opened: OpenedProblem) -> WrittenProbl
 def save_edit(draft: Draft, edit: Edit, *, confirmed: str | None = None) -> SavedEdit:
     """Lay the form's changes over the present version, and end the draft. `confirmed` is for `make_change`.
 
-    Raises EditedMeanwhile, EffectsUnconfirmed and other Refusals.
+    Raises EditedMeanwhile, Unconfirmed and other Refusals.
     """
     assignment = draft.assignment
     assert assignment is not None

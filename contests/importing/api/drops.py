@@ -14,7 +14,7 @@ from rest_framework.parsers import MultiPartParser
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from config.shared.errors import Unconfirmed
+from config.shared.confirmation import require_confirmed
 from contests.admin.problems.rows import rows_of
 from contests.api.base import ContestViewSet
 from contests.api.problems import ConfigMember
@@ -281,9 +281,7 @@ def _confirmed_keys(drop: Drop, positions: list[int], confirmed: str | None, req
     for candidate in chosen:
         if not candidate.is_guess:
             consequences += [f"{candidate.name}: {text}" for text in _questions(candidate, request)]
-    mark = states.mark_of_questions(chosen)
-    if consequences and confirmed != mark:
-        raise Unconfirmed(consequences, mark=mark)
+    require_confirmed(consequences, confirmed, key=states.mark_of_questions(chosen))
     return [candidate.key for candidate in chosen]
 
 

@@ -9,12 +9,13 @@ from django.contrib.admin.models import CHANGE, LogEntry
 from django.contrib.auth.models import User
 from django.db.models import F
 
+from config.shared.confirmation import Unconfirmed
 from config.shared.database import database_now
 from config.shared.limit import Limit, reaches
 from config.shared.signing import sign
 from contests.changes.effects import Topic, secrets_in, sentences_of
 from contests.changes.hiding import allowing
-from contests.changes.path import EffectsUnconfirmed, current_attempt, make_change
+from contests.changes.path import current_attempt, make_change
 from contests.errors import ContestHasBegun, PackageRefused
 from contests.importing.drops import states
 from contests.importing.drops.asking import answered, with_earlier_answers
@@ -224,14 +225,15 @@ def _add_or_ask(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage,
     try:
         with allowing(lambda contest: contest.id in candidate.allowed_secrets_of):
             make_change([drop.contest_id], write, confirmed=candidate.effects_mark if asks else None)
-    except EffectsUnconfirmed as question:
+    except Unconfirmed as refusal:
+        question = refusal.question
         # The trial has marked it as done.
         candidate.refresh_from_db()
         by_title = [effects.with_new_problems_by_title() for effects in question.effects]
         # The question is stored, and every operator of this contest can read it.
         limit = Limit(contests=frozenset({drop.contest_id}))
         sentences = _storable(sentence for effects in by_title for sentence in sentences_of(effects, limit=limit))
-        about_effects = {"effects": sentences, "effects_mark": question.mark if sentences else "", "doubt": "", "is_ticked": True}
+        about_effects = {"effects": sentences, "effects_mark": question.digest if sentences else "", "doubt": "", "is_ticked": True}
         about_effects |= {"secrets_of": [contest.id for contest in secrets_in(question.effects)], "allowed_secrets_of": []}
         with one_transaction():
             states.lock_running(drop)

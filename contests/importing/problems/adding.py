@@ -4,9 +4,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
+from config.shared.confirmation import Unconfirmed
 from config.shared.database import database_now
 from contests.changes.effects import Topic, sentences_of
-from contests.changes.path import EffectsUnconfirmed, current_attempt, make_change
+from contests.changes.path import current_attempt, make_change, warn
 from contests.changes.trial import new_problem_may_have_effects
 from contests.errors import ContestHasBegun
 from contests.importing.drops.asking import with_earlier_answers
@@ -112,17 +113,14 @@ def drop(
 
 def _add(contest: Activity, found: Found, *, after_start: bool, part: Round | None, is_agreed: bool) -> Outcome:
     """Add or replace one problem, and ask what a drop on the page asks."""
-    loss = ""
     effects: list[str] = []
 
     def write() -> tuple[State, Assignment]:
-        nonlocal loss
         with packages.adding_transaction():
             replaced = changed_namesake(contest, prepared)
-            loss = typed_work_lost(replaced, prepared) if replaced else ""
-            attempt = current_attempt()
-            attempt.said.add(Topic.TYPED_WORK)
-            attempt.must_ask = bool(loss)
+            if replaced and (loss := typed_work_lost(replaced, prepared)):
+                warn([loss])
+            current_attempt().said.add(Topic.TYPED_WORK)
             return use_prepared(contest, prepared, after_start=after_start, part=part)
 
     try:
@@ -130,9 +128,9 @@ def _add(contest: Activity, found: Found, *, after_start: bool, part: Round | No
         asks = may_have_effects(contest, prepared, replaced=changed_namesake(contest, prepared))
         try:
             state, task = make_change([contest.id], write, confirmed="" if asks else None)
-        except EffectsUnconfirmed as question:
-            effects = [loss] if loss else []
-            for one in question.effects:
+        except Unconfirmed as refusal:
+            effects = list(refusal.question.warnings)
+            for one in refusal.question.effects:
                 effects += sentences_of(one.with_new_problems_by_title(), limit=None)
             if not is_agreed:
                 return Outcome(label_of(found), State.UNCONFIRMED, effects=tuple(effects))

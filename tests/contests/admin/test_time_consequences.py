@@ -120,7 +120,7 @@ def test_a_start_in_the_past_opens_a_later_day_only_after_asking(cup, start, cli
     fields = {"title": "Cup", "opens_at": typed(start - 26 * HOUR), "length": "29:00"}
 
     assert "Problems A, B open now." in said(client.get(dialog("change-times"), fields | {"preview": 1}))
-    assert "Problems A, B open now." in said(client.post(dialog("change-times"), fields | {"seen": "none"}))
+    assert "Problems A, B open now." in said(client.post(dialog("change-times"), fields | {"confirm": ""}))
     assert readable(cup) == ""
 
     confirmed(client, dialog("change-times"), **fields)
@@ -131,8 +131,7 @@ def test_the_plain_form_asks_before_it_opens_a_problem(cup, start, client):
     fields = {"title": "Cup", "opens_at": "", "closes_at": typed(start + 29 * HOUR), "rounds-TOTAL_FORMS": 0, "rounds-INITIAL_FORMS": 0}
 
     def save(page):
-        marks = {name: attributes(page, f"[name={name}]", "value") for name in ("seen", "effects_seen")}
-        return client.post(dialog("change"), fields | marks)
+        return client.post(dialog("change"), fields | {"confirm": attributes(page, "[name=confirm]", "value")})
 
     asked = save(client.get(dialog("change")))
     assert "Problem A opens now." in words(asked)
@@ -211,7 +210,7 @@ def test_copied_problems_that_open_now_are_named_first(cup, start, client, clock
     other = RoundFactory(activity=ActivityFactory(slug="other")).activity
     address = dialog("copy-problems", other)
 
-    assert "Problems A, B open now." in said(client.post(address, {"source": cup.activity.id, "seen": "none"})), (
+    assert "Problems A, B open now." in said(client.post(address, {"source": cup.activity.id, "confirm": ""})), (
         "B is secret where it comes from"
     )
     assert not other.rounds.get().assignments.exists()

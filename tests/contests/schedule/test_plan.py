@@ -11,7 +11,7 @@ import pytest
 from contests.schedule.clock_changes import GoOn, Interrupt, TakeBack
 from contests.schedule.contest_changes import AddMinutes, EndNow, MoveStart, Reveal, SetTimes, StartNow
 from contests.schedule.part_changes import GiveExtraTime, MoveProblem, SavePart
-from contests.schedule.plan import Consent, parts_outside, plan_change
+from contests.schedule.plan import parts_outside, plan_change
 from contests.schedule.values import PartTimes, PlacedProblem, Schedule, SentSubmission
 from contests.visibility.access import Role, Window, access_to, is_frozen
 from judging.errors import Refusal
@@ -77,9 +77,7 @@ def test_a_plan_names_what_the_pages_will_show(seed):
 
             assert parts_outside(plan.after) == []
             assert opened <= {one.problem.letter for one in plan.opened}
-            assert not (opened or is_revealed) or not plan.is_confirmed_by(Consent("another plan"))
-            assert plan.is_confirmed_by(Consent()) is not bool(plan.stop_counting)
-            assert plan.is_confirmed_by(Consent(plan.mark))
+            assert plan.warnings or not (opened or is_revealed)
             schedule, saved = plan.after, saved + 1
 
     assert saved > 100

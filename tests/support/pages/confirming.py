@@ -6,7 +6,7 @@ A test of the question itself sends the whole form with `OpenForm`, or passes `c
 
 from django.test import Client
 
-OWN_ANSWERS = {"form_token", "form_key", "confirm", "anyway", "seen", "effects_seen"}
+OWN_ANSWERS = {"form_token", "form_key", "confirm", "anyway", "seen"}
 """A post with one of these fields deals with the question itself."""
 
 _post_once = Client.post

@@ -60,8 +60,8 @@ class Form:
     def save(self, **more):
         """Send it, and confirm the effects if it asks."""
         answer = self.post(**more)
-        if asked := elements(answer, "[name=effects_seen]"):
-            answer = self.post(**more, effects_seen=asked[0]["value"])
+        if elements(answer, "#effects"):
+            answer = self.post(**more, confirm=elements(answer, "[name=confirm]")[0]["value"])
         assert answer.status_code == 302, [error.get_text() for error in elements(answer, "[role=alert], .errorlist")]
         return answer
 

@@ -8,7 +8,7 @@ from django.test import Client
 
 from tests.support.pages.open_forms import values_in
 
-MARKS = {"form_token", "form_key", "effects_seen", "opened", "seen", "confirm", "reason"}
+MARKS = {"form_token", "form_key", "opened", "seen", "confirm", "reason"}
 SHOW_STORED_VALUES = ("/settings/", "/adjust/", "/change-times/")
 
 

@@ -10,12 +10,14 @@ from django.db import connection, transaction
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
+from config.shared.confirmation import Question, Unconfirmed
 from config.shared.database import database_now
+from contests.admin.shared.consequences import warn_of
 from contests.changes.path import find_effects, make_change
 from contests.models import Activity, Assignment
 from contests.pools.routing import pin
 from contests.schedule.contest_changes import EndNow, SetTimes
-from contests.schedule.store import Unconfirmed, change_times, count_late
+from contests.schedule.store import change_times, count_late, preview
 from judging import queue
 from judging.errors import Refusal
 from judging.models import Job, Lane, present_version
@@ -204,14 +206,17 @@ def test_an_extension_counts_late_submissions_that_never_stop_coming(desk, cup, 
 
 def test_a_change_that_would_drop_a_submission_of_its_last_moment_asks_first(cup):
     sent = []
+    end = database_now() - timedelta(minutes=1)
 
     def end_in_the_past():
-        change_times(cup.activity.id, SetTimes(cup.activity.opens_at, database_now() - timedelta(minutes=1)))
+        warn_of(change_times(cup.activity.id, SetTimes(cup.activity.opens_at, end)))
         if not sent:
             sent.append(elsewhere(cup.sent, cup.otters))
 
-    with pytest.raises(Unconfirmed) as question:
-        make_change([cup.activity.id], end_in_the_past)
+    # The sender has confirmed the end, at which no submission stopped counting.
+    shown = Question(key=preview(cup.activity, SetTimes(cup.activity.opens_at, end)).warnings)
+    with pytest.raises(Unconfirmed) as refusal:
+        make_change([cup.activity.id], end_in_the_past, confirmed=shown.digest)
 
-    assert [one.id for one in question.value.plan.stop_counting] == [sent[0].id]
+    assert refusal.value.question.key["stop counting"] == 1
     assert Activity.objects.get().closes_at == cup.activity.closes_at

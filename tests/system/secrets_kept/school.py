@@ -5,9 +5,10 @@ from collections import Counter, defaultdict
 from collections.abc import Callable
 from datetime import datetime, timedelta
 
+from config.shared.confirmation import Unconfirmed
 from contests.accounts import admission
 from contests.changes.effects import sentences_of
-from contests.changes.path import EffectsUnconfirmed, make_change
+from contests.changes.path import make_change
 from contests.demo.packages import package
 from contests.errors import SentOutside
 from contests.models import AllowedTwin, Assignment, ContestOptions, Participant
@@ -172,8 +173,8 @@ class School:
             make_change([self.parts[name].activity_id], write, confirmed="")
         except SentOutside:
             return
-        except EffectsUnconfirmed as question:
-            said = " ".join(sentence for effects in question.effects for sentence in sentences_of(effects, limit=None))
+        except Unconfirmed as refusal:
+            said = " ".join(sentence for effects in refusal.question.effects for sentence in sentences_of(effects, limit=None))
             make_change([self.parts[name].activity_id], write)
         foresee(contest)
         model.follow()

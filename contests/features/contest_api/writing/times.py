@@ -11,7 +11,7 @@ from config.shared.signing import signed
 from contests.errors import SentOutside, TimesRefused
 from contests.features.contest_api.readers import Reader
 from contests.schedule.contest_changes import MoveStart, RevealAt
-from contests.schedule.store import Unconfirmed, change_times
+from contests.schedule.store import change_times
 from contests.schedule.values import Pause
 from judging.errors import MalformedRequest, NotAllowed
 from judging.text import duration
@@ -49,7 +49,7 @@ def patch_contest(reader: Reader, slug: str, patch: ContestPatch) -> bool:
             return asked < plan.now
         try:
             change_times(reader.contest, _start_of(patch))
-        except (TimesRefused, SentOutside, Unconfirmed) as refusal:
+        except (TimesRefused, SentOutside) as refusal:
             raise NotAllowed(f"Change the times on the contest's overview. {refusal.detail}") from refusal
     return True
 

@@ -16,7 +16,7 @@ from config.shared.admin.merging import FORM_TOKEN
 from config.shared.pages.not_done import SHOWS_QUESTIONS, complain, with_form_status
 from config.shared.pages.refusals import typed_in
 from config.shared.signing import actor
-from contests.admin.shared.one_path import ALLOW_TWINS, EFFECTS_SEEN, asking_in
+from contests.admin.shared.one_path import ALLOW_TWINS, asking_in
 from contests.admin.shared.page import contest_page, note, shown
 from contests.errors import PackageRefused
 from contests.features.writing.admin.form import ProblemForm, data_of
@@ -34,7 +34,7 @@ from judging.errors import Refusal
 from judging.models import ProblemVersion
 
 HIDDEN_FIELDS = ("form", "continues", "problem", "base_version", "base_title", "base_time_limit")
-NOT_IN_DRAFT = frozenset({"csrfmiddlewaretoken", "overwrite", "confirm", "anyway", FORM_TOKEN, ALLOW_TWINS, EFFECTS_SEEN, SHOWS_QUESTIONS})
+NOT_IN_DRAFT = frozenset({"csrfmiddlewaretoken", "overwrite", "confirm", "anyway", FORM_TOKEN, ALLOW_TWINS, SHOWS_QUESTIONS})
 NO_DRAFT = "none"
 """In an address, in the place of the form whose draft is to be shown."""
 NEW_ROW_KEY = "__key__"

@@ -51,8 +51,8 @@ def change_points_of_tests(school: School, random: Random) -> Done:
     points = "50" if form.rows("points")[1] == ("5",) else "5"
     answer = form.row(2, points=points).row(3, points=points).post()
     asked = " ".join(texts(answer, "#effects li"))
-    if marks := elements(answer, "[name=effects_seen]"):
-        answer = form.post(effects_seen=marks[0]["value"])
+    if asked:
+        answer = form.post(confirm=elements(answer, "[name=confirm]")[0]["value"])
     assert answer.status_code == 302
     school.judge()
     return f"The tests of Echo give {points} points each", asked
