@@ -78,12 +78,14 @@ def _as_listed(team: Participant) -> tuple[str, str]:
     return ("login", login) if login else ("name", team.name)
 
 
-def problems_to_copy(contest: Activity, *, source: Activity, part: Round | None = None) -> AddProblems:
+def problems_to_copy(contest: Activity, *, source: Activity, part: Round | None = None) -> AddProblems | AddParts:
     """Return the problems of another contest that this one lacks, all for one part. Each has its id in the source."""
     target = part or contest.rounds.first()
-    if target is None:
-        return AddProblems(())
     lacking = _lacking(contest, source)
+    if target is None:
+        # The part is in the plan, so that the dialog can say which problems open with it.
+        first = PartTimes(new_id(), 1, "Contest")
+        return AddParts([first], tuple(PlacedProblem(task.id, letter, first.id) for task, letter in lacking))
     now = database_now()
     access = access_to(source, Role.TEAM, at=now)
     return AddProblems(
@@ -140,7 +142,6 @@ def copy_problems(contest: UUID, *, source: Activity, part: Round | None = None)
     """Use the problems of another contest in one part of this one, after its own."""
     with one_transaction():
         row = lock_contest(contest)
-        part = part or row.rounds.first() or Round.objects.create(activity=row, title="Contest")
         return _add(row, problems_to_copy(row, source=source, part=part), source=source)
 
 
