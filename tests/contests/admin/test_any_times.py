@@ -144,7 +144,7 @@ class Director:
 
     def count_again(self):
         self.counted.append(self.late.pop())
-        self.client.post(f"/admin/judging/submission/{self.counted[-1].id}/count-again/", {"reason": "A test"})
+        self.client.post(f"/admin/judging/submission/{self.counted[-1].id}/count-again/", {"reason": "A test", "anyway": "on"})
 
     def solves(self):
         """Return the contest time of each team's solve."""

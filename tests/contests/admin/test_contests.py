@@ -35,7 +35,8 @@ def test_a_new_contest_needs_a_name_and_a_time_and_can_be_given_machine_groups_u
     made = client.post(f"{ACTIVITIES}add/", {"title": "Finals", "opens_at": "2027-01-02T10:00", "length": "5:00", "freeze": "60"})
     contest = Activity.objects.get()
     said = {"slug": "final", "title": "Finals", "pools": " Hall-A , hall-b", "priority": 1, "grain": "submission"}
-    client.post(f"{ACTIVITIES}{contest.id}/change/", no_rounds(**said))
+    times = {"opens_at": "2027-01-02T10:00", "closes_at": "2027-01-02T15:00"}
+    client.post(f"{ACTIVITIES}{contest.id}/change/", no_rounds(**said, **times))
 
     assert made.headers["Location"] == "/admin/contest/finals/"
     assert (str(contest.closes_at), str(contest.freeze_at)) == ("2027-01-02 15:00:00+00:00", "2027-01-02 14:00:00+00:00")

@@ -109,7 +109,7 @@ def test_the_steps_stay_after_the_start_until_there_are_problems_and_teams(clien
     routing.assign(RoundFactory(activity=earlier), factories.work().problem, slug="A")
 
     bare = words(client.get(DESK))
-    client.post(f"/admin/contests/activity/{contest.id}/copy-problems/", {"source": earlier.id, "reason": "as in spring"})
+    client.post(f"/admin/contests/activity/{contest.id}/copy-problems/", {"source": earlier.id, "reason": "as in spring"}, confirms=True)
     without_teams = words(client.get(DESK))
     ParticipantFactory(activity=contest)
 
@@ -228,7 +228,7 @@ def test_the_jury_is_told_who_sees_the_revealed_scoreboard(client, running, publ
     address = f"/admin/contests/activity/{contest.id}/reveal/"
 
     asked = words(client.get(address))
-    told = words(client.post(address, {"reason": "the ceremony is over"}, follow=True))
+    told = words(client.post(address, {"reason": "the ceremony is over"}, follow=True, confirms=True))
 
     assert f"{who} the scoreboard." in asked
     assert f"{who} the final scoreboard now." in told
@@ -243,7 +243,7 @@ def test_the_closing_list_leads_from_the_end_to_the_final_results(client, runnin
     Clarification.objects.create(activity=contest, team=team, question="Why?")
 
     page = words(client.get(DESK))
-    client.post(f"/admin/contests/activity/{contest.id}/reveal/", {"reason": "the ceremony is over"})
+    client.post(f"/admin/contests/activity/{contest.id}/reveal/", {"reason": "the ceremony is over"}, confirms=True)
 
     assert "Every submission has a verdict" in page
     assert "1 clarification waits for an answer" in page

@@ -115,7 +115,7 @@ def test_deadlines_that_passed_during_the_interruption_move(cup, end, client, cl
         assert "Teams really get 10 more minutes in Second" in said(form)
         assert form.send()
     else:
-        client.post(dialog(cup.activity, "interrupt"), power_cut(end) | {"ends_later": "on", "reason": "No power"})
+        client.post(dialog(cup.activity, "interrupt"), power_cut(end) | {"ends_later": "on", "reason": "No power"}, confirms=True)
 
     deadlines = list(Round.objects.order_by("position").values_list("closes_at", flat=True))
     assert deadlines == [end - 30 * MINUTE, end + 20 * MINUTE]

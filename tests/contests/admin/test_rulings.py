@@ -23,8 +23,9 @@ def ranking(what="solved"):
     return [(row.team.name, getattr(row, what)) for row in rows]
 
 
-def set_verdict(client, sent, verdict, points=""):
-    return client.post(f"/admin/judging/submission/{sent.id}/set-verdict/", {"verdict": verdict, "points": points, "reason": "Bad test"})
+def set_verdict(client, sent, verdict, points="", *, confirms=False):
+    fields = {"verdict": verdict, "points": points, "reason": "Bad test"}
+    return client.post(f"/admin/judging/submission/{sent.id}/set-verdict/", fields, confirms=confirms)
 
 
 def test_a_disqualified_team_leaves_the_ranking_and_keeps_its_submissions(cup, client, admin, tmp_path):
@@ -32,7 +33,7 @@ def test_a_disqualified_team_leaves_the_ranking_and_keeps_its_submissions(cup, c
     sent, _ = cup.judged(cup.ravens, "Accepted"), cup.judged(cup.otters, "Accepted")
     team, acts, before = cup.browser(Role.TEAM), f"/admin/contests/participant/{cup.ravens.id}/", ranking()
 
-    client.post(f"{acts}disqualify/", {"reason": "Used a phone"})
+    client.post(f"{acts}disqualify/", {"reason": "Used a phone"}, confirms=True)
 
     assert ranking() == [("Otters", 1)]
     assert "already disqualified" in words(client.post(f"{acts}disqualify/", {"reason": "Again"}))
@@ -47,7 +48,7 @@ def test_a_disqualified_team_leaves_the_ranking_and_keeps_its_submissions(cup, c
         forged(document, lambda it: [one.pop("disqualified", 0) for one in it["teams"]]), tmp_path
     )
 
-    client.post(f"{acts}reinstate/", {"reason": "Appeal upheld"})
+    client.post(f"{acts}reinstate/", {"reason": "Appeal upheld"}, confirms=True)
 
     assert ranking() == before
     assert publishing.superseded(Publication.objects.get()) == "superseded by changes since"
@@ -60,7 +61,7 @@ def test_a_verdict_by_hand_is_marked_everywhere_and_outlasts_a_rejudge(cup, clie
     cup.judged(cup.otters, "Wrong answer")
     before = ranking()
 
-    set_verdict(client, sent, "Accepted")
+    set_verdict(client, sent, "Accepted", confirms=True)
     assert "does not change 1 verdict" in words(client.get(f"/admin/judging/submission/{sent.id}/rejudge/"))
     queue.rejudge(sent.id, by="user:1", reason="again")
     cup.judge("Runtime error")
@@ -78,7 +79,7 @@ def test_a_verdict_by_hand_is_marked_everywhere_and_outlasts_a_rejudge(cup, clie
     invented = forged(document, lambda it: it["results"][1].update(byHand=True, verdict="Accepted", subtasks=[]))
     assert "set by hand is published as True; the ledger has False" in checked(invented, tmp_path)
 
-    client.post(f"/admin/judging/submission/{sent.id}/restore-verdict/", {"reason": "The test was right"})
+    client.post(f"/admin/judging/submission/{sent.id}/restore-verdict/", {"reason": "The test was right"}, confirms=True)
 
     assert ranking() == before
     assert team.get(f"{API}submissions/{sent.id}").json()["verdict"] == "Runtime error"
@@ -95,7 +96,7 @@ def test_points_by_hand_combine_with_other_tries_only_by_subtask(cup, client, tm
         assert refusal in words(set_verdict(client, unjudged, "Partial", points))
     assert not ManualVerdict.objects.exists()
     for points, total in {"70": 70, "12,5 + 0": 72.5}.items():
-        set_verdict(client, unjudged, "Partial", points)
+        set_verdict(client, unjudged, "Partial", points, confirms=True)
         assert ranking("score")[0] == ("Ravens", total)
         document = publish(cup.activity)
         assert float(document["standings"][0]["score"]) == total
@@ -107,9 +108,9 @@ def test_the_freeze_hides_a_verdict_by_hand_and_a_team_with_rulings_can_be_erase
     sent, public = cup.judged(cup.ravens, "Wrong answer"), cup.browser(Role.PUBLIC)
     before = texts(public.get("/contests/cup/scoreboard"), "tbody tr")
 
-    set_verdict(client, sent, "Accepted")
+    set_verdict(client, sent, "Accepted", confirms=True)
     assert texts(public.get("/contests/cup/scoreboard"), "tbody tr") == before != []
-    client.post(f"/admin/contests/participant/{cup.ravens.id}/disqualify/", {"reason": "Used a phone"})
+    client.post(f"/admin/contests/participant/{cup.ravens.id}/disqualify/", {"reason": "Used a phone"}, confirms=True)
     erase_participant(cup.ravens.id, by="user:1", reason="asked for it")
 
     assert ranking() == [("Otters", 0)]

@@ -33,8 +33,8 @@ def began(contest, ago):
     contest.save()
 
 
-def act(client, contest, name, **said):
-    return client.post(f"/admin/contests/activity/{contest.id}/{name}/", said, follow=True)
+def act(client, contest, name, *, confirms=False, **said):
+    return client.post(f"/admin/contests/activity/{contest.id}/{name}/", said, follow=True, confirms=confirms)
 
 
 def offered(client, contest):
@@ -71,7 +71,7 @@ def test_a_contest_ends_now_whatever_its_freeze(client, contest, minutes_ago, fr
     frozen = contest.freeze_at
     assert offered(client, contest) == ["Add minutes", "End now"]
 
-    assert "Cup has ended." in words(act(client, contest, "end-now", reason="The building is evacuated"))
+    assert "Cup has ended." in words(act(client, contest, "end-now", reason="The building is evacuated", confirms=True))
 
     _, end, freeze_at, thaw_at = times(contest)
     assert database_now() - MINUTE < end <= database_now()
@@ -86,7 +86,8 @@ def test_minutes_are_added_to_the_end_and_a_freeze_that_has_begun_stays(client, 
     began(contest, minutes_ago * MINUTE)
     _, end, freeze, thaw = times(contest)
 
-    act(client, contest, "extend", minutes="15", reason="The printer was down")
+    # Only the contest was moved back, so that of 270 minutes ends before its second part. The dialog says that.
+    act(client, contest, "extend", minutes="15", reason="The printer was down", confirms=minutes_ago == 270)
 
     assert times(contest)[1:] == (end + 15 * MINUTE, freeze + freeze_moves * 15 * MINUTE, thaw + 15 * MINUTE)
 
@@ -109,12 +110,12 @@ def test_a_contest_that_has_not_started_is_neither_lengthened_nor_interrupted_no
 @pytest.mark.exhaustive
 def test_a_revealed_scoreboard_stays_revealed_in_a_longer_contest(client, contest):
     began(contest, 270 * MINUTE)
-    act(client, contest, "reveal", reason="We show it live")
+    act(client, contest, "reveal", reason="We show it live", confirms=True)
     shown = times(contest)[3]
     said = {"title": "Cup", "opens_at": f"{contest.opens_at:%Y-%m-%dT%H:%M:%S}", "length": "6:00", "reason": "The printer was down"}
 
-    act(client, contest, "extend", minutes="15", reason="The printer was down")
-    act(client, contest, "change-times", **said)
+    act(client, contest, "extend", minutes="15", reason="The printer was down", confirms=True)
+    act(client, contest, "change-times", **said, confirms=True)
 
     assert contest.opens_at + 359 * MINUTE < times(contest)[1]
     assert times(contest)[3] == shown
@@ -124,7 +125,7 @@ def test_a_part_that_ends_with_the_contest_still_does_after_it_ended_now(client,
     began(contest, 270 * MINUTE)
     contest.rounds.filter(position=2).update(opens_at=contest.opens_at, closes_at=contest.closes_at)
 
-    act(client, contest, "end-now", reason="The building is evacuated")
+    act(client, contest, "end-now", reason="The building is evacuated", confirms=True)
 
     assert contest.rounds.get(position=2).closes_at is None
 
@@ -133,7 +134,7 @@ def test_a_shorter_length_ends_a_contest_whose_freeze_was_longer(client, contest
     began(contest, 30 * MINUTE)
     said = {"title": "Cup", "opens_at": f"{contest.opens_at:%Y-%m-%dT%H:%M:%S}", "freeze": "60", "reveal": "60", "reason": "No power"}
 
-    act(client, contest, "change-times", length="0:40", **said)
+    act(client, contest, "change-times", length="0:40", **said, confirms=True)
     now = database_now()
     _, end, freeze, _ = times(contest)
     assert now + 9 * MINUTE < end <= now + 10 * MINUTE
@@ -144,7 +145,7 @@ def test_a_shorter_length_than_was_played_ends_the_contest_without_a_freeze(clie
     began(contest, 30 * MINUTE)
     said = {"title": "Cup", "opens_at": f"{contest.opens_at:%Y-%m-%dT%H:%M:%S}", "freeze": "60", "reveal": "60", "reason": "No power"}
 
-    act(client, contest, "change-times", length="0:20", **said)
+    act(client, contest, "change-times", length="0:20", **said, confirms=True)
 
     assert times(contest)[1] < database_now()
     assert times(contest)[2] is None

@@ -80,7 +80,7 @@ def test_the_ranking_is_computed_after_the_rollback_without_any_lock(lesson, tea
         points, "board_of", lambda *given, **more: in_transaction.append(connection.in_atomic_block) or board_of(*given, **more)
     )
 
-    OpenForm(teacher, dialog(problem(), "adjust")).save(points=40)
+    OpenForm(teacher, dialog(problem(), "adjust")).save(points=40, confirms=True)
     OpenForm(teacher, dialog(sent, "leave-out")).save()
 
     assert in_transaction == [False] * 4

@@ -155,8 +155,8 @@ def on_the_page(risk, teacher, _folder):
 def by_a_bare_post(risk, teacher, _folder):
     def post(**more):
         if risk.package:
-            return teacher.post(f"{PROBLEMS}add", {"package": SimpleUploadedFile(*risk.package), **more}, confirms=False)
-        return teacher.post(risk.address, {"reason": "It was decided so", **risk.fields, **more}, confirms=False)
+            return teacher.post(f"{PROBLEMS}add", {"package": SimpleUploadedFile(*risk.package), **more}, may_ask=True)
+        return teacher.post(risk.address, {"reason": "It was decided so", **risk.fields, **more}, may_ask=True)
 
     asked = post()
     assert asked.status_code == 422

@@ -137,7 +137,7 @@ def plant(lesson, teacher):
     shared = clarifications.ask(pupil, SHARED_QUESTION, about=None)
     teacher.post(f"/admin/contests/clarification/{shared.id}/answer/", {"text": "Yes.", "to_all": "on"})
     teacher.post(dialog(pupil, "new_password"), SWORN)
-    teacher.post(dialog(pupil, "disqualify"), {"reason": CHEATING})
+    teacher.post(dialog(pupil, "disqualify"), {"reason": CHEATING}, confirms=True)
     default_storage.save("exports/earlier.zip", ContentFile(PROGRAM.encode()))
     return pupil
 

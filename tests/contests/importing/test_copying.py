@@ -8,6 +8,7 @@ from contests.models.teams import CodeState
 from contests.pools import routing
 from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, UserFactory
+from tests.support.pages.open_forms import OpenForm
 from tests.support.pages.reading import told
 from tests.support.scenes.operators import client
 
@@ -64,8 +65,8 @@ def test_teams_are_copied_once_and_keep_their_numbers_where_they_can(client, ear
 def test_problems_are_copied_with_their_limits_and_colours(client, earlier, contest):
     address = f"/admin/contests/activity/{contest.id}/copy-problems/"
 
-    for _ in range(2):
-        client.post(address, {"source": earlier.id})
+    client.post(address, {"source": earlier.id}, confirms=True)
+    client.post(address, {"source": earlier.id})
 
     found = Assignment.objects.filter(round__activity=contest).order_by("position")
     assert list(found.values_list("slug", "problem__slug", "color", "points")) == [
@@ -80,6 +81,14 @@ def test_a_contest_is_not_copied_into_itself(client, earlier):
     client.post(f"/admin/contests/activity/{earlier.id}/copy-problems/", {"source": earlier.id})
 
     assert Assignment.objects.count() == 2
+
+
+def test_a_contest_without_a_part_is_told_which_problems_open_and_can_confirm_that(client, earlier, contest):
+    form = OpenForm(client, f"/admin/contests/activity/{contest.id}/copy-problems/")
+
+    assert not form.send(source=earlier.id)
+    assert "Problems A, B open now." in form.form.get_text()
+    assert form.send()
 
 
 @pytest.mark.parametrize("has_problems", [True, False])

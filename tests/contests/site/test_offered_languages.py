@@ -23,8 +23,8 @@ def team(cup):
     return cup.browser(Role.TEAM)
 
 
-def save(jury, **options):
-    return jury.post("/admin/contest/cup/settings/", SETTINGS | options)
+def save(jury, *, confirms=False, **options):
+    return jury.post("/admin/contest/cup/settings/", SETTINGS | options, confirms=confirms)
 
 
 def offered(team, page=""):
@@ -44,7 +44,7 @@ def test_ticked_languages_apply_at_once_on_pages_and_in_the_api(cup, team):
     assert "python3" in offered(team)
     assert api_status(team, "python3", key="early") == 201
 
-    save(cup.browser(Role.JURY), feedback="verdict", languages=["cpp17", "java"])
+    save(cup.browser(Role.JURY), feedback="verdict", languages=["cpp17", "java"], confirms=True)
 
     assert offered(team) == ["cpp17", "java"]
     assert errors(team, "a.py") == errors(team, "a.py", language="python3") == ["This language is not offered in this contest."]

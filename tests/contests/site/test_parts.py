@@ -93,7 +93,7 @@ def test_a_clock_of_several_days_counts_days(cup):
 def test_a_moved_problem_follows_its_new_part(cup, second):
     cup.judged(cup.ravens, "Accepted")
 
-    cup.browser(Role.JURY).post(f"/admin/contests/assignment/{Assignment.objects.get().id}/move/", {"part": second.id})
+    cup.browser(Role.JURY).post(f"/admin/contests/assignment/{Assignment.objects.get().id}/move/", {"part": second.id}, confirms=True)
 
     assert second.assignments.get().lane.pools == ["lab"]
     assert cup.browser(Role.TEAM).get("/contests/cup/problems/A").status_code == 404

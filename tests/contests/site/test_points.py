@@ -88,9 +88,9 @@ class Olympiad:
         job = factories.claimed(self.box)
         queue.report(job.row.id, report, token=job.row.token, runner=self.box.id)
 
-    def set_verdict(self, sent, verdict, points=""):
+    def set_verdict(self, sent, verdict, points="", *, confirms=False):
         fields = {"verdict": verdict, "points": points, "reason": "Appeal"}
-        return self.jury.post(f"/admin/judging/submission/{sent.id}/set-verdict/", fields)
+        return self.jury.post(f"/admin/judging/submission/{sent.id}/set-verdict/", fields, confirms=confirms)
 
     @property
     def board(self):
@@ -196,8 +196,8 @@ def test_an_upgrade_names_who_had_a_hundred_points_for_one_and_published_results
 
 def test_points_by_hand_follow_the_points_of_a_pass_fail_problem():
     olympiad = Olympiad(PASS_FAIL)
-    olympiad.set_verdict(olympiad.scores(olympiad.otters, 0, most=1), "Partial", "25")
-    olympiad.set_verdict(olympiad.scores(olympiad.voles, 0, most=1), "Accepted")
+    olympiad.set_verdict(olympiad.scores(olympiad.otters, 0, most=1), "Partial", "25", confirms=True)
+    olympiad.set_verdict(olympiad.scores(olympiad.voles, 0, most=1), "Accepted", confirms=True)
 
     for points in (10, 400):
         Assignment.objects.update(points=points)
@@ -211,7 +211,7 @@ def test_points_by_hand_are_checked_against_the_subtasks_before_anything_is_judg
     assert "Subtask 1 gives at most 20 points" in words(olympiad.set_verdict(sent, "Partial", "40+0"))
     assert "This problem gives at most 60 points" in words(olympiad.set_verdict(sent, "Partial", "61"))
     assert not ManualVerdict.objects.exists()
-    olympiad.set_verdict(sent, "Partial", "20+0")
+    olympiad.set_verdict(sent, "Partial", "20+0", confirms=True)
     olympiad.scores(olympiad.otters, 0, 40, most=60)
     olympiad.scores(olympiad.voles, 20, 40, most=60)
 
@@ -226,7 +226,7 @@ def test_a_problem_without_a_highest_score_says_so_and_bounds_nothing():
     sent = olympiad.scores(olympiad.voles, 5, most=None)
 
     assert "no highest score. Say how many" in words(olympiad.set_verdict(sent, "Accepted"))
-    olympiad.set_verdict(sent, "Accepted", "5000")
+    olympiad.set_verdict(sent, "Accepted", "5000", confirms=True)
 
     assert olympiad.points == {"Voles": 5000, "Otters": 1234}
     assert [balloon.points for balloon in olympiad.board.balloons] == [None]

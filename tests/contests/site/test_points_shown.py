@@ -47,9 +47,9 @@ def judged(cup, verdict, score, most, groups=()):
     return sent
 
 
-def set_verdict(jury, sent, verdict, points=""):
+def set_verdict(jury, sent, verdict, points="", *, confirms=False):
     said = {"verdict": verdict, "points": points, "reason": "Appeal"}
-    assert jury.post(f"/admin/judging/submission/{sent.id}/set-verdict/", said).status_code == 302
+    assert jury.post(f"/admin/judging/submission/{sent.id}/set-verdict/", said, confirms=confirms).status_code == 302
 
 
 def own_page(team, sent):
@@ -139,10 +139,10 @@ def test_the_jurys_subtasks_replace_the_runners(cup, team, jury):
     gives(100, 40, 60)
     sent = judged(cup, "Partial", 40, 100, [("1", 40, 40), ("2", 0, 60)])
 
-    set_verdict(jury, sent, "Partial", "40+30")
+    set_verdict(jury, sent, "Partial", "40+30", confirms=True)
     assert subtask_points(team, sent) == ["40", "30"]
 
-    set_verdict(jury, sent, "Partial", "55")
+    set_verdict(jury, sent, "Partial", "55", confirms=True)
     assert "55 of 100 points" in words(own_page(team, sent))
     assert subtask_points(team, sent) == []
 

@@ -145,7 +145,8 @@ def by_hand(play, rng, sent):
     else:
         address = reverse("admin:judging_submission_set_verdict", args=[rng.choice(sent)])
         typed = rng.choice([typed, {}]) | {"verdict": rng.choice(["Accepted", "Wrong answer"]), "reason": "Read again"}
-    answer = play.course.jury.post(address, typed)
+    # Chance decides whether this changes any points, so it says yes in advance.
+    answer = play.course.jury.post(address, typed | {"anyway": "on"})
     assert answer.status_code == 302, words(answer)
     return typed
 

@@ -233,9 +233,9 @@ def test_results_from_before_the_upgrade_count_against_the_recorded_worth(course
     assert "the earlier worth" in checked(altered, tmp_path)
 
     fields = {"letter": "A", "color": "#000000", "points": 50, "reason": "More"}
-    course.act("adjust", **fields)
+    course.act("adjust", **fields, confirms=True)
     assert (points_of(first), points_of(second)) == (20, 50)
-    course.act("adjust", is_scaled="on", **fields)
+    course.act("adjust", is_scaled="on", **fields, confirms=True)
     assert (points_of(first), points_of(second)) == (50, 50)
     assert checked(publish(course.contest), tmp_path).startswith("equal")
     assert "have changed since" in checked(published, tmp_path)
@@ -277,7 +277,7 @@ def test_a_grade_keeps_the_maximum_that_its_form_showed(course, tmp_path):
     assert ManualGrade.objects.values_list("points", "max_score").get() == (3, 4)
     assert points(course) == 3
     assert "Golf (20)" in exported_heading(course)
-    course.act("adjust", letter="A", color="#000000", points=10, is_scaled="on", reason="Less")
+    course.act("adjust", letter="A", color="#000000", points=10, is_scaled="on", reason="Less", confirms=True)
     assert points(course) == 7.5
     assert checked(publish(course.contest), tmp_path).startswith("equal")
 
@@ -299,7 +299,7 @@ def test_a_verdict_out_of_the_points_keeps_its_share_and_has_no_limit(course, tm
     rival_gets(course, WRONG, score=0, maxScore=3)
     assert points(course) == 120
 
-    course.act("adjust", letter="A", color="#000000", points=10, reason="Less")
+    course.act("adjust", letter="A", color="#000000", points=10, reason="Less", confirms=True)
 
     assert points(course) == 12
     assert checked(publish(course.contest), tmp_path).startswith("equal")
@@ -351,7 +351,7 @@ def test_nothing_of_one_asks_no_question_and_leaves_a_grade_out_of_the_judges_ma
 
     assert "do not fit" not in overview(course)
     assert "Golf (20)" in exported_heading(course)
-    course.act("adjust", letter="A", color="#000000", points=20, reason="As the judge")
+    course.act("adjust", letter="A", color="#000000", points=20, reason="As the judge", confirms=True)
     assert points(course) == 18
 
 
@@ -381,7 +381,7 @@ def test_the_question_says_if_setting_the_points_cannot_change_the_maximum(cours
 def test_a_verdict_by_hand_does_not_take_away_the_maximum_that_the_judge_named(course):
     sent = course.judge(WRONG, score=3, maxScore=20)["submissionId"]
 
-    course.jury.post(verdict_address(sent), {"verdict": OK, "points": "25", "reason": "A bonus"})
+    course.jury.post(verdict_address(sent), {"verdict": OK, "points": "25", "reason": "A bonus"}, confirms=True)
 
     assert course.cell() == (25, True)
     assert "Golf (20)" in exported_heading(course)
@@ -421,7 +421,7 @@ def test_a_score_above_the_problems_maximum_raises_a_question_and_no_maximum(cou
     assert warning in words(course.jury.get(reverse("jury_progress", args=["course"])))
     assert "Golf (100)" in exported_heading(course)
 
-    course.act("fit_points", answer=answer, points=given)
+    course.act("fit_points", answer=answer, points=given, confirms=answer != "leave")
 
     assert "do not fit" not in overview(course)
     assert f"Golf ({maximum})" in exported_heading(course)
@@ -448,7 +448,7 @@ def test_the_jury_is_asked_until_it_answers(course, answer, given, result):
         assert "Accepted gives 100, and other results count out of 20." in words(shown), page
         assert "Decide how A counts" in words(shown), page
 
-    course.act("fit_points", answer=answer, points=given)
+    course.act("fit_points", answer=answer, points=given, confirms=answer != "leave")
 
     assert points(course) == result
     assert "do not fit" not in overview(course)
@@ -461,11 +461,11 @@ def test_the_dialog_scales_earlier_results(course, tmp_path):
     fields = {"letter": "A", "color": "#000000", "points": 10, "reason": "Less"}
     assert elements(course.act("adjust"), "[name=seconds][type=hidden]")
 
-    course.act("adjust", is_scaled="on", **fields)
+    course.act("adjust", is_scaled="on", **fields, confirms=True)
     assert course.cell() == (10, True)
     published = publish(course.contest)
     assert checked(published, tmp_path).startswith("equal")
-    course.act("adjust", **fields)
+    course.act("adjust", **fields, confirms=True)
     assert course.cell() == (70, True)
     assert "have changed since" in checked(published, tmp_path)
 

@@ -108,7 +108,7 @@ def test_the_jury_can_let_it_count(contest, student, admin, clock):
     sent = send(student, contest)
     judge(factories.box())
 
-    admin.post(f"{SUBMISSIONS}{sent['id']}/count-again/", {"reason": "the network was down"})
+    admin.post(f"{SUBMISSIONS}{sent['id']}/count-again/", {"reason": "the network was down"}, confirms=True)
 
     seen = student.get(f"{contest.url}/submissions/{sent['id']}").json()
     assert told(admin) == ["The submission counts again."]

@@ -66,6 +66,11 @@ class OpenForm:
         self._show(answer, status=422)
         return False
 
-    def save(self, **typed: object) -> None:
-        """Send it, and confirm its question if it has one."""
-        assert self.send(**typed) or (self.effects and self.send()), self.errors
+    def save(self, *, confirms: bool = False, **typed: object) -> None:
+        """Send it. With `confirms` it must ask about effects, which are confirmed. Without, it must be saved at once."""
+        if confirms:
+            assert not self.send(**typed), "It asks no question."
+            assert self.effects, self.errors
+            assert self.send(), self.errors
+        else:
+            assert self.send(**typed), (self.effects, self.errors)

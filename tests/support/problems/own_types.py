@@ -58,10 +58,10 @@ class Course:
         assert answer.status_code == 200, answer.content
         return claim
 
-    def act(self, action, **fields):
+    def act(self, action, *, confirms=False, **fields):
         """Send a dialog of problem A."""
         problem = Assignment.objects.get(round__activity=self.contest, slug="A")
-        return self.jury.post(reverse(f"admin:contests_assignment_{action}", args=[problem.id]), fields)
+        return self.jury.post(reverse(f"admin:contests_assignment_{action}", args=[problem.id]), fields, confirms=confirms)
 
     def cell(self):
         """Return the team's points, and whether it has solved the only problem."""

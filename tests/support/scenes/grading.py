@@ -52,9 +52,9 @@ class Teacher:
             queue.sweep()
 
     def answer(self, action, rejudging=None):
-        """Apply or cancel a rejudging, by default the one on hold."""
+        """Apply or cancel a rejudging, by default the one on hold. It says yes in advance to the new points."""
         rejudging = rejudging or Rejudging.objects.get(state="open")
-        self.browser.post(reverse(f"admin:judging_rejudging_{action}", args=[rejudging.id]), {"reason": "So be it."})
+        self.browser.post(reverse(f"admin:judging_rejudging_{action}", args=[rejudging.id]), {"reason": "So be it.", "anyway": "on"})
 
     def table(self, layout=""):
         """Return each pupil's row from her points on, by her name."""

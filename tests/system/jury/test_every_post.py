@@ -295,7 +295,8 @@ def _contests(jury: Operating) -> None:
     jury.post(reverse("jury_order", args=[copy.slug]), {"task": order})
     assign(copy.rounds.first(), Problem.objects.get(slug="sum"), slug="Z")
     # As a program, because a person would be asked about the problem that both contests then have.
-    jury.post(reverse("admin:contests_activity_copy_problems", args=[contest.id]), {"source": copy.id, "part": jury.cup.later.id})
+    agreeing = {"source": copy.id, "part": jury.cup.later.id, "anyway": "on"}
+    jury.post(reverse("admin:contests_activity_copy_problems", args=[contest.id]), agreeing)
     jury.send("contests_assignment_remove", Assignment.objects.get(round=jury.cup.later))
     shadow = Shadow.objects.create(activity=copy)
     jury.client.defaults["HTTP_ACCEPT"] = "text/html"

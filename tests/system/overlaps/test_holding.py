@@ -198,7 +198,7 @@ def test_an_extension_counts_late_submissions_that_never_stop_coming(desk, cup, 
     address = reverse("admin:contests_participant_extra_time", args=[cup.otters.id])
     monkeypatch.setattr("contests.schedule.store.count_late", count_and_send)
 
-    assert desk.post(address, {"minutes": 30, "count_late": "on", "reason": "A power cut"}).status_code == 302
+    assert desk.post(address, {"minutes": 30, "count_late": "on", "reason": "A power cut"}, confirms=True).status_code == 302
 
     assert {sent.kind for sent in cup.activity.submissions.all()} == {"counting"}
     assert "Also counted: 1 late submission" in words(desk.get(LIST))

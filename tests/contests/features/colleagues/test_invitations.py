@@ -133,7 +133,7 @@ def test_she_writes_a_function_exercise_grades_it_and_exports_the_grade(cup, les
     form.row(1, input="warmest([3, 8, 5])", output="8").row(2, input="warmest([1])", output="1").save()
     written = Assignment.objects.get(problem__title="Warmest day")
 
-    OpenForm(colleague, f"/admin/contest/cup/grades/{cup.ravens.id}/{written.lane_id}/").save(points="73", note="Read.")
+    OpenForm(colleague, f"/admin/contest/cup/grades/{cup.ravens.id}/{written.lane_id}/").save(points="73", note="Read.", confirms=True)
 
     assert "73" in colleague.get("/admin/contest/cup/grades.csv").content.decode()
 

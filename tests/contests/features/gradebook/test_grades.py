@@ -33,8 +33,8 @@ def address(pupil) -> str:
     return f"{JURY}/grades/{pupil.id}/{Assignment.objects.get(slug='A').lane_id}/"
 
 
-def grade(teacher, pupil, **typed):
-    return teacher.post(address(pupil), typed)
+def grade(teacher, pupil, *, confirms=False, **typed):
+    return teacher.post(address(pupil), typed, confirms=confirms)
 
 
 def exported(teacher, query="") -> dict[str, dict[str, str]]:
@@ -78,8 +78,8 @@ def test_a_grade_outlasts_a_new_submission_and_a_rejudging_until_it_is_taken_bac
 @pytest.mark.quick
 def test_an_excused_problem_leaves_the_possible_points_and_nobody_with_a_grade_is_stuck(course, teacher):
     course.judged(course.ravens, "Wrong answer")
-    grade(teacher, course.ravens, excused="on", note="=Ill.")
-    grade(teacher, course.otters, points="7")
+    grade(teacher, course.ravens, excused="on", note="=Ill.", confirms=True)
+    grade(teacher, course.otters, points="7", confirms=True)
 
     rows = exported(teacher)
 
@@ -101,14 +101,14 @@ def test_a_grade_that_makes_no_sense_is_refused_and_a_graded_problem_stays(cours
         assert refusal in words(grade(teacher, course.ravens, **typed))
     assert not ManualGrade.objects.exists()
 
-    grade(teacher, course.ravens, points="5")
+    grade(teacher, course.ravens, points="5", confirms=True)
     assert "has grades by hand" in words(teacher.post(f"/admin/contests/assignment/{Assignment.objects.get().id}/remove/"))
     Activity.objects.update(scoring="icpc")
     assert "only where points" in words(grade(teacher, course.ravens, points="6"))
 
 
 def test_the_checker_notices_a_grade_that_the_ledger_does_not_have(course, teacher, tmp_path):
-    grade(teacher, course.ravens, points="40")
+    grade(teacher, course.ravens, points="40", confirms=True)
 
     def raise_it(document):
         [team] = [team for team in document["teams"] if "grades" in team]
@@ -119,7 +119,7 @@ def test_the_checker_notices_a_grade_that_the_ledger_does_not_have(course, teach
 
 def test_the_ledger_has_a_note_only_as_a_salted_digest_and_erasing_takes_the_salt(course, teacher, tmp_path):
     for pupil in (course.ravens, course.otters):
-        grade(teacher, pupil, excused="on", note="In hospital.")
+        grade(teacher, pupil, excused="on", note="In hospital.", confirms=True)
     digests = set(LedgerRecord.objects.filter(data__table="grade").values_list("data__now__note", flat=True))
     assert len(digests) == 2
 
@@ -134,14 +134,14 @@ def test_the_dialogs_warn_before_a_grade_leaves_a_frozen_scoreboard(course, teac
     warning = "The frozen scoreboard shows this grade"
     dialogs = [address(course.ravens), f"{address(course.ravens)}take-back/"]
     pupil = logged_in(course.otters.user)
-    grade(teacher, course.ravens, points="80.5")
+    grade(teacher, course.ravens, points="80.5", confirms=True)
     assert warning not in words(teacher.get(dialogs[0]))
     now = database_now()
     Activity.objects.update(scoreboard_hidden=False, freeze_at=now, closes_at=now + timedelta(hours=1))
     assert "80.5" in words(pupil.get("/contests/cup/scoreboard"))
     assert all(warning in words(teacher.get(dialog)) for dialog in dialogs)
 
-    grade(teacher, course.ravens, points="70.5")
+    grade(teacher, course.ravens, points="70.5", confirms=True)
 
     assert "70.5" not in words(pupil.get("/contests/cup/scoreboard"))
     assert warning not in words(teacher.get(dialogs[0]))
@@ -149,7 +149,7 @@ def test_the_dialogs_warn_before_a_grade_leaves_a_frozen_scoreboard(course, teac
 
 @pytest.mark.parametrize("typed", [{"points": "80"}, {"excused": "on"}])
 def test_a_new_note_keeps_the_grade_after_the_problems_points_have_changed(course, teacher, typed):
-    grade(teacher, course.ravens, **typed)
+    grade(teacher, course.ravens, **typed, confirms=True)
     before = ManualGrade.objects.values("points", "max_score", "at").get()
     Assignment.objects.update(points=50)
 
@@ -166,7 +166,7 @@ def test_a_submissions_page_and_its_verdict_by_hand_lead_to_the_grade(course, te
 
     assert links(teacher.get(page), "Grade") == [address(course.ravens)]
     assert links(teacher.get(set_verdict), "Give a grade that stands instead") == [address(course.ravens)]
-    grade(teacher, course.ravens, points="80")
+    grade(teacher, course.ravens, points="80", confirms=True)
     assert "Graded by hand: 80 points. That counts in place of this submission." in words(teacher.get(page))
     assert texts(teacher.get(page), ".az-verdict .az-more") == ["Replaced by a grade"]
 
@@ -182,8 +182,8 @@ def add_problem(week, letter):
 def test_the_export_has_the_chosen_week_and_counts_none_that_has_not_opened(course, teacher):
     later = factories.RoundFactory(activity=course.activity, position=2, opens_at=database_now() + timedelta(hours=1))
     coming = add_problem(later, "B")
-    grade(teacher, course.ravens, points="80")
-    teacher.post(f"{JURY}/grades/{course.otters.id}/{coming.lane_id}/", {"points": "30"})
+    grade(teacher, course.ravens, points="80", confirms=True)
+    teacher.post(f"{JURY}/grades/{course.otters.id}/{coming.lane_id}/", {"points": "30"}, confirms=True)
 
     def points(query=""):
         return {name: list(row.values())[6:-1] for name, row in exported(teacher, query).items()}
@@ -200,9 +200,9 @@ def test_a_whole_week_is_excused_except_for_what_has_a_grade(course, teacher, tm
     graded = add_problem(week, "B")
     add_problem(week, "C")
     add_problem(factories.RoundFactory(activity=course.activity, position=2), "D")
-    teacher.post(f"{JURY}/grades/{course.ravens.id}/{graded.lane_id}/", {"points": "30"})
+    teacher.post(f"{JURY}/grades/{course.ravens.id}/{graded.lane_id}/", {"points": "30"}, confirms=True)
 
-    grade(teacher, course.ravens, whole_part="on")
+    grade(teacher, course.ravens, whole_part="on", confirms=True)
 
     assert list(exported(teacher)["Ravens"].values())[6:-1] == ["excused", "30", "excused", "0", "30", "200"]
     assert checked(publish(course.activity), tmp_path).startswith("equal")
@@ -228,9 +228,9 @@ def test_a_problem_that_comes_into_an_excused_week_is_not_counted_in_silence(cou
     week = course.activity.rounds.get()
     other = add_problem(factories.RoundFactory(activity=course.activity, position=2), "B")
     for pupil in (course.ravens, course.otters):
-        grade(teacher, pupil, points="80")
+        grade(teacher, pupil, points="80", confirms=True)
     excusing = OpenForm(teacher, address(course.ravens))
-    excusing.save(points="", excused=True)
+    excusing.save(points="", excused=True, confirms=True)
     assert "Ravens: A from 80 points to excused." in excusing.effects
 
     changes = {"C": lambda: add_problem(week, "C"), "B": lambda: change_times(course.activity.id, MoveProblem(other.id, week.id))}

@@ -18,8 +18,8 @@ JURY = "/admin/contest/cup"
 def title(course, teacher):
     """The title of a problem from which the Ravens are excused, and for which the Otters have a grade."""
     problem = Assignment.objects.get(slug="A")
-    teacher.post(f"{JURY}/grades/{course.ravens.id}/{problem.lane_id}/", {"excused": "on"})
-    teacher.post(f"{JURY}/grades/{course.otters.id}/{problem.lane_id}/", {"points": "80.5"})
+    teacher.post(f"{JURY}/grades/{course.ravens.id}/{problem.lane_id}/", {"excused": "on"}, confirms=True)
+    teacher.post(f"{JURY}/grades/{course.otters.id}/{problem.lane_id}/", {"points": "80.5"}, confirms=True)
     listed = {"first_name": "Ada", "last_name": "Zorn", "school_id": "007", "email": "ada@example.org"}
     TeamProfile.objects.update_or_create(team=course.ravens, defaults=listed)
     return problem.problem.title

@@ -209,7 +209,7 @@ def test_a_grade_by_hand_settles_a_cell_whose_submission_was_given_up(cup, teach
     report(factories.claimed(factories.box()), Report(infrastructure_failure=True, unjudgeable=True, failure_reason="Broken."))
     assert teacher.points()["Otters"] == ""
 
-    teacher.browser.post(f"{JURY}/grades/{cup.otters.id}/{teacher.problem.lane_id}/", {"points": "80"})
+    teacher.browser.post(f"{JURY}/grades/{cup.otters.id}/{teacher.problem.lane_id}/", {"points": "80"}, confirms=True)
 
     assert teacher.points()["Otters"] == "80"
 
