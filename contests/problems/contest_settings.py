@@ -13,8 +13,6 @@ from judging.notify.events import Everyone
 from judging.transactions import one_transaction
 from runners.agent.packages.fact_records import Limits
 
-# The readers are slow to import, and `reap` seldom opens a package.
-
 
 def time_limit(task: Assignment) -> float | None:
     """Return the time limit in seconds that the contest lays over the package's own; None if it does not."""

@@ -5,8 +5,6 @@ import re
 from contests.models import Activity, Assignment
 from judging.models import ProblemVersion, present_versions
 
-# The readers are slow to import, and `reap` seldom opens a package.
-
 GENERIC_NAME = re.compile(r"(?i)(?:autograder|archive|src|source|python|tests?)(?: \(\d+\))?")
 """Unit tests of different exercises come under such a name."""
 

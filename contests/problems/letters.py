@@ -15,8 +15,6 @@ from judging.models import Lane
 from judging.senders import after_senders
 from judging.transactions import one_transaction
 
-# The readers are slow to import, and `reap` seldom opens a package.
-
 
 def make_room(part: Round, letter: str) -> int:
     """Return the position for a new problem: a single letter comes before later ones, any other label last."""

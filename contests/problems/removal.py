@@ -9,8 +9,6 @@ from judging.models import Lane, Submission
 from judging.senders import after_senders
 from judging.transactions import one_transaction
 
-# The readers are slow to import, and `reap` seldom opens a package.
-
 
 def remove(task: Assignment) -> None:
     """Take a problem out of its contest. It stays in the library. Raises ProblemInUse."""

@@ -23,7 +23,7 @@ from judging.models.submissions import PRIORITIES
 from judging.rules.states import OPEN, Priority
 
 MOST_MOVED = 1000
-"""At one go: each is a transaction of its own, while the operator waits for the page."""
+"""At one go, because the operator waits for the page."""
 PRIORITISE = "judging.cancel_job"
 SOONER_OR_LATER = (
     "Runners get jobs of a higher priority first. Tries that must be judged in order keep their order. Finished jobs do not change."

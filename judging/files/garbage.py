@@ -12,7 +12,6 @@ from django.conf import settings
 from django.db.models import Exists, ForeignObjectRel, OuterRef, QuerySet
 
 from config.shared.database import Clock
-from judging.errors import StorageUnavailable
 from judging.files.blobs import AT_ONCE, remove_unless_referred_to
 from judging.files.presence import require_storage
 from judging.files.uploads import drafts_folder
@@ -62,10 +61,11 @@ def _remove_some(files: Sequence[UUID]) -> int:
     left = {row.sha256 for row in rows}
     try:
         remove_unless_referred_to(left)
-    except StorageUnavailable:
-        # Only a row leads the next collection to this content.
-        StoredFile.objects.bulk_create(row for row in rows if row.sha256 in left)
-        raise
+    finally:
+        if left:
+            # The removal was cut short. Only a row leads the next collection to this content.
+            with one_transaction():
+                StoredFile.objects.bulk_create(row for row in rows if row.sha256 in left)
     return len(rows)
 
 

@@ -57,7 +57,7 @@ def _set_columns(contest: Activity, assignment: Assignment, problem: PreparedPro
         slug=letter,
         color=problem.package.color or assignment.color,
         points=assignment.points if problem.points is None else problem.points,
-        **problem.columns,
+        **problem.settings,
     )
 
 

@@ -34,6 +34,7 @@ class PreparedProblem:
     """A stored package, and what the contest's list says about it.
 
     `doubt` is empty for a recognised problem. `limits` and `config` go over the package's own.
+    A drop stores this as JSON while it waits, also through an upgrade. So rename no member.
     """
 
     package: packages.Package
@@ -49,7 +50,7 @@ class PreparedProblem:
     config: str | None = None
     hides_messages: bool = False
     prefers_pypy: bool = False
-    columns: dict[str, Any] = field(default_factory=dict)
+    settings: dict[str, Any] = field(default_factory=dict)
     """Further columns of its `Assignment`."""
 
     @property
@@ -92,7 +93,7 @@ def add_package(problems: ContestProblems, found: Found, folder: Path | None) ->
             hides_messages=entry.hides_messages,
             prefers_pypy=entry.prefers_pypy,
             config=config,
-            columns=dict(entry.settings),
+            settings=dict(entry.settings),
         )
         problems.ready.append(problem)
     except (PackageRefused, LimitExceeded) as refusal:
@@ -163,7 +164,7 @@ def _prepare_own_type(entry: Entry, path: Path, title: str) -> PreparedProblem:
         hides_output=entry.hides_output,
         hides_messages=entry.hides_messages,
         config=config,
-        columns=dict(entry.settings),
+        settings=dict(entry.settings),
     )
 
 

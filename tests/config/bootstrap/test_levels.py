@@ -57,7 +57,7 @@ def test_long(own): METER.statements += MOST_STATEMENTS
 
 
 def run(folder, *arguments):
-    plugins = ["--disable-plugin-autoload", "-ptests.support.levels", "-ptests.support.budget"]
+    plugins = ["--disable-plugin-autoload", "-ptests.support.harness.levels", "-ptests.support.harness.budget"]
     command = [sys.executable, "-m", "pytest", "-rA", "-o", f"pythonpath='{PROJECT}'", *plugins]
     ended = subprocess.run([*command, *arguments], cwd=folder, capture_output=True, check=False)
     return ended.stdout.decode()

@@ -12,6 +12,8 @@ from django.db import connection
 from contests.admin.results import everything
 from contests.admin.submissions import background_export
 from contests.features.contest_api.admin import package as contest_package
+from contests.features.similarity.reports import compare_programs
+from contests.models.similarity import SimilarityReport
 from contests.submissions import export_files
 from contests.visibility.access import Role
 from tests.factories import StaffFactory
@@ -64,6 +66,18 @@ def test_an_export_that_waited_through_an_upgrade_finds_its_moved_function(jury,
     run_tasks()
 
     assert "contest.json" in files_of(jury.get(f"{package}?background=download"))
+
+
+def test_a_comparison_that_waited_through_an_upgrade_finds_its_moved_task(cup, monkeypatch):
+    with monkeypatch.context() as patch:
+        patch.setattr(compare_programs.function, "__module__", "contests.similarity.reports")
+        compare_programs.defer(contest_id=str(cup.activity.id))
+
+    with connection.cursor() as cursor:
+        cursor.execute(import_module("contests.migrations.0087_moved_features").MOVED_TASKS)
+    run_tasks()
+
+    assert SimilarityReport.objects.count() == 1
 
 
 def test_a_small_export_comes_at_once(cup):

@@ -4,6 +4,7 @@ import os
 import threading
 import time
 from datetime import timedelta
+from unittest.mock import Mock
 
 import pytest
 from django.core.files.storage import FileSystemStorage
@@ -11,7 +12,7 @@ from django.db import connection
 
 from config.db_backend.call import unlimited
 from judging import files
-from judging.errors import ChecksumMismatch, FileRequired, PayloadTooLarge, StorageUnavailable
+from judging.errors import ChecksumMismatch, FileRequired, PayloadTooLarge, StorageBusy, StorageUnavailable
 from judging.files.presence import MARKER
 from judging.models import StoredFile
 from tests import factories
@@ -180,6 +181,17 @@ class TestCollecting:
 
             with files.open_file(fresh) as opened:
                 assert opened.read() == b"abc"
+
+    def test_a_busy_database_leaves_a_row_for_all_content_that_stays(self, storage, clock, monkeypatch):
+        for content in (b"one", b"two", b"three"):
+            keep(content)
+        clock.forward(seconds=DAY + 60)
+        with monkeypatch.context() as patch:
+            patch.setattr("judging.files.blobs._lock_to_remove", Mock(side_effect=StorageBusy))
+            with pytest.raises(StorageBusy):
+                files.collect_unattached()
+
+        assert files.collect_unattached() == 3
 
     def test_a_blob_that_cannot_be_removed_is_said(self, storage, clock, monkeypatch):
         keep()

@@ -125,7 +125,7 @@ def variables():
         for name in re.findall(r'"((?:ASSIZE|DATABASE)_[A-Z0-9_]*[A-Z0-9])"', path.read_text()):
             yield f"variable {name}", set()
     # A feature can have limits of its own.
-    of_features = [importlib.import_module(module_of(path)) for path in sorted(Path("contests").glob("*/limits.py"))]
+    of_features = [importlib.import_module(module_of(path)) for path in sorted(Path("contests").glob("features/*/limits.py"))]
     all_limits = [settings.LIMITS, *(module.LIMITS for module in of_features if hasattr(module, "LIMITS"))]
     for field in (field for limits in all_limits for field in dataclasses.fields(limits)):
         yield f"variable ASSIZE_{field.name.upper()}{'' if isinstance(field.default, int) else '_SECONDS'}", set()
