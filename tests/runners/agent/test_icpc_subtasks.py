@@ -206,6 +206,13 @@ def test_a_grader_in_python_2_is_named(tmp_path, source, is_warned):
     assert any(one.startswith("warning: g.py: is written in Python 2") for one in package.notes) == is_warned
 
 
+@pytest.mark.parametrize(("kind", "is_warned"), [("pass-fail", True), ("pass-fail\nvalidation: default", False)])
+def test_an_unused_validator_is_no_doubt_if_the_author_has_chosen_the_default(tmp_path, kind, is_warned):
+    notes = package_of(tmp_path, TWO, {}, kind=kind, **{"output_validators/v.py": "exit(42)"}).notes
+
+    assert [one.startswith("warning") for one in notes if "validation is default" in one] == [is_warned]
+
+
 def legacy_settings(chance):
     verdicts = chance.choice(["worst_error", "first_error", "always_accept", "accept_if_any_accepted"])
     flags = f"{verdicts} {chance.choice(['sum', 'sum', 'min', 'max', 'avg'])} {chance.choice(['', 'ignore_sample'])}"

@@ -63,6 +63,9 @@ class Metadata:
     limits: Mapping[str, Any]
     """As it stands there, to be read as limits."""
 
+    states_validation: bool = False
+    """True if the author has chosen `default` or `custom`."""
+
     answers: bool = False
     """True if participants send answers instead of a program."""
 
@@ -92,6 +95,7 @@ def read_metadata(document: Any, reading: Reading, at: At = lambda key: FILE) ->
         flags=tuple(words(top.get("validator_flags", ""), f"{FILE}: validator_flags", reading)),
         languages=_languages(top.get("languages", "all"), reading, at) if version.is_new else (),
         limits=_map(top.get("limits"), f"{FILE}: limits", reading),
+        states_validation="validation" in top,
         answers="submit-answer" in types,
         scoring="scoring" in types,
         by_validator="score" in validation,

@@ -262,8 +262,12 @@ def _output_validators(root: Path, metadata: Metadata, reading: Reading) -> tupl
         wanted = other
     if not new and not metadata.custom:
         if read_validators(root / wanted, Reading(), one_only=False):
-            advice = "If outputs need it, add validation: custom to problem.yaml"
-            reading.warn("unused checker", f"{wanted}/", f"not used: validation is default. {advice}")
+            sentence = "not used: validation is default. If outputs need it, put validation: custom into problem.yaml"
+            if metadata.states_validation:
+                # With BAPCtools, such a package keeps the program that validates its answer files there.
+                reading.note(f"{wanted}/", sentence)
+            else:
+                reading.warn("unused checker", f"{wanted}/", sentence)
         return ()
     found = read_validators(root / wanted, reading, one_only=new or wanted == NEW_FOLDER)
     _check_number(found, metadata, wanted, reading)
