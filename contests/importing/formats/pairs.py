@@ -23,7 +23,7 @@ LEADING_ROLE = re.compile(r"(?<![a-z])(?:(?P<input>in)|out)(?:put)?(?=[a-z]+[-_ 
 NO_TEST = frozenset(
     {*KINDS, *PICTURES, *HEADERS, ".zip", ".gz", ".doc", ".docx", ".odt", ".ppt", ".pptx", ".xlsx", ".eps", ".asy", ".dot", ".sh", ".bat"}
     | {".exe", ".o", ".class", ".pyc", ".log", ".aux", ".bak", ".err", ".desc", ".hint", ".yaml", ".yml", ".json", ".xml", ".interaction"}
-    | {".validation", ".statement", ".download", ".args", ".visual"}
+    | {".validation", ".statement", ".download", ".args", ".visual", ".ini", ".cfg", ".toml"}
 )
 """Files with these endings can be numbered like tests, and lie beside them."""
 

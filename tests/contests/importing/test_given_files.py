@@ -216,7 +216,7 @@ def test_an_unfinished_file_beside_an_empty_one_is_proposed_as_a_starter():
     with readings({"test_all.py": "import bus\n" + TESTS, "twice.py": STARTER, "bus.py": "fare = ???"}) as found:
         rows = found.best()[0].exercise.rows
 
-    assert [(row.answer, row.is_open) for row in rows] == [("starter", True)] * 2
+    assert [(row.name, row.answer, row.is_open) for row in rows] == [("bus.py", "starter", True), ("twice.py", "starter", False)]
 
 
 def test_a_list_that_objects_share_is_noticed_only_within_one_test(dropped):

@@ -64,7 +64,10 @@ def rows(files):
             PLAIN | {"twice.py": RIGHT, "grades_2026.csv": "Ada,1", "twice_answers.txt": "6"},
             {"twice.py": "solution", "grades_2026.csv": "not used", "twice_answers.txt": "not used"},
         ),
-        (PLAIN | {"twice.py": RIGHT + "open(input())", "words.txt": ""}, {"twice.py": "solution", "words.txt": "not used?"}),
+        (
+            {"test_twice.py": BOTH, "twice.py": STARTER, "maths.py": "class Sum(ABC):\n    @abstractmethod\n    def add(self): pass"},
+            {"twice.py": "starter", "maths.py": "given?"},
+        ),
         (PLAIN | {"twice.py": STARTER, "words.txt": ""}, {"twice.py": "starter", "words.txt": "not used?"}),
         (TWO_NAMES | {"twice.py": STARTER + ADD}, {"twice.py": "starter?"}),
         (TWO_NAMES | {"twice.py": STARTER + ADD, "mine.py": RIGHT + ADD}, {"twice.py": "starter", "mine.py": "not used"}),
@@ -164,6 +167,13 @@ def test_the_data_of_some_exercises_hides_no_other_and_each_has_its_own_name():
 
     with readings(under("one/lab", with_data) | under("two/lab", with_data | {"input.txt": "4"}) | under("three", PLAIN)) as found:
         assert sorted(one.name for one in found.best() if one.exercise) == ["one-lab", "three", "two-lab"]
+
+
+def test_the_settings_of_tools_are_not_offered_as_tests():
+    week = PLAIN | {"mypy.ini": "[mypy]", "pytest.ini": "[pytest]"}
+
+    with readings(under("hw1", week) | under("hw2", week | {"twice.py": RIGHT}) | under("hw3", week | {"twice.py": STARTER})) as found:
+        assert ([one.name for one in found.candidates], found.has_doubt) == (["hw1", "hw2", "hw3"], False)
 
 
 def test_a_solved_module_does_not_replace_the_pupils(dropped):

@@ -147,6 +147,8 @@ class Modules:
             # Starter code can have blanks that are no Python, and a solution can have a mistake.
             return UNCLEAR
         functions = [node for node in ast.walk(tree) if isinstance(node, FUNCTIONS)]
+        # An abstract method stays empty in a finished module too.
+        functions = [one for one in functions if "abstractmethod" not in map(last_name, one.decorator_list)]
         bodies = [[] if is_blank(one) else one.body for one in functions]
         # A class with a base, such as an exception, needs no body.
         classes = [line for line in tree.body if isinstance(line, ast.ClassDef) and not line.bases]

@@ -31,7 +31,6 @@ USUAL_LIBRARIES = "numpy pandas scipy matplotlib sklearn sympy networkx PIL yaml
 """Nobody needs to be asked whether pupils write these."""
 
 NO_DATA = re.compile(r".*\.(?:ipynb|zip|sh|bat|toml|cfg|ini|lock)|[^.]*", re.IGNORECASE)
-OPENS_FILE = re.compile(r"(?i)open|read|load|file|path|glob|dir\b|connect|subprocess")
 COMPUTED_PART = re.compile(r"\{[^{}]*\}|%\d*[ds]|^(?=\.\w+$)")
 """In a file's name: a field of a format, or what comes before a bare ending."""
 
@@ -160,10 +159,6 @@ class Reach:
     @cached_property
     def _text(self) -> str:
         return "\n".join(text_of(self._solved.files[name]) for name in self.reached)
-
-    @property
-    def may_open_files(self) -> bool:
-        return bool(OPENS_FILE.search(self._text))
 
     @cached_property
     def _strings(self) -> set[str]:

@@ -289,7 +289,7 @@ class Exercise(Reach):
         name = files[0]
         if lies_apart(name):
             role = Role.GIVEN if self.is_used_in_place(name) else Role.UNUSED
-            return role, self.is_named(name) and self.at_top(name) not in self.modules.files
+            return role, any(self.is_named(one) and self.at_top(one) not in self.modules.files for one in files)
         if all(map(self.is_named, files)):
             # An autograder that copies a whole submission can take this file from there.
             return Role.GIVEN, "run_autograder" in self.modules.files and not self.declared[1]
@@ -299,12 +299,12 @@ class Exercise(Reach):
 
     @cached_property
     def _may_need_data(self) -> bool:
-        """False if a finished solution and the tests open no file."""
+        """False if there is a finished solution, whose trial shows that it needs no further file."""
         for versions in self._versions.values():
             solution = versions.get(Role.SOLUTION) or versions.get(None)
             if solution is None or any(self.modules.gaps(solution)):
                 return True
-        return self.may_open_files
+        return False
 
     def _hint(self, name: str, role: Role) -> str:
         if name in self.reached and self.is_oracle(name):
