@@ -11,6 +11,7 @@ from uuid import UUID
 from django.db.models import QuerySet
 
 from config.shared.signing import signed
+from config.shared.updates import update_each
 from judging.errors import NotFound
 from judging.models import Submission, Ticket
 from judging.notify import Judged, announce
@@ -41,7 +42,7 @@ def _delete(submission: UUID, *, by: str, reason: str, forget_keys: bool) -> boo
 def _delete_batch(batch: Batch, *, by: str, reason: str, forget_keys: bool) -> int:
     live = list(Submission.objects.filter(id__in=batch, deleted_at=None).values_list("id", flat=True))
     marked = [Submission(id=submission, deleted_at=batch[submission].at) for submission in live]
-    Submission.objects.bulk_update(marked, ["deleted_at"])
+    update_each(marked, ["deleted_at"])
     if forget_keys:
         Ticket.objects.filter(submission__in=live).delete()
     for submission in live:

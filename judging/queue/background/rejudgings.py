@@ -12,6 +12,7 @@ from uuid import UUID
 import structlog
 from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery
 
+from config.shared.updates import update_each
 from judging.models import ItemState, Job, Rejudging, RejudgingItem, RejudgingState, Submission
 from judging.models.carried import IS_REJUDGED
 from judging.models.counting import Counting
@@ -112,7 +113,7 @@ def _open_batch(waiting: QuerySet[RejudgingItem], threads: Batch) -> int:
     for row, opening in zip(opened, openings, strict=True):
         row.job = _add_attempt(threads[row.submission_id], row, opening)
         row.before = row.counting.job if row.counting else None
-    RejudgingItem.objects.bulk_update(rows, ["state", "note", "job", "before"])
+    update_each(rows, ["state", "note", "job", "before"])
     write_batch(threads)
     return len(rows)
 

@@ -12,6 +12,7 @@ from uuid import UUID
 
 from django.db.models import Exists, OuterRef, QuerySet
 
+from config.shared.updates import update_each
 from judging.files import remove_unattached, run_outputs
 from judging.ledger.records import BLANK_DOCUMENTS, DOCUMENTS
 from judging.ledger.salts import public_documents
@@ -78,7 +79,7 @@ def _erase_content(batch: Batch, *, by: str, proving: Collection[str]) -> list[U
         for name, document in zip(DOCUMENTS, public, strict=True):
             setattr(result, name, document)
         result.salt = result.metrics = ""
-    Result.objects.bulk_update(salted, [*DOCUMENTS, "salt", "metrics"])
+    update_each(salted, [*DOCUMENTS, "salt", "metrics"])
     Submission.objects.filter(id__in=batch).update(props="", salt="")
     LeaseToken.objects.filter(job__submission__in=batch).update(runs=None)
     return _delete_files(list(batch))
