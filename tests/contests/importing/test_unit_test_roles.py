@@ -31,6 +31,11 @@ READS = TESTS + "def test_file():\n    assert open('answers.txt').read() == '42'
 FROM_TOP = "from course.week1 import twice\ndef test_three():\n    assert twice.double(3) == 6\n"
 OWN_TESTS = PLAIN | {"test_maths.py": "import maths\ndef test_add():\n    assert maths.add(1, 2) == 3\n"}
 TWO_NAMES = {"test_twice.py": TESTS.replace("import double", "import double, add")}
+BY_PATH = """\
+import importlib.util, sys
+sys.modules["task"] = importlib.util.spec_from_file_location("task", "twice.py").loader.load_module()
+def test_three(): assert importlib.import_module("task").double(3) == 6
+"""
 DISCOVER = "import unittest\nsuite = unittest.defaultTestLoader.discover('test'{})\n"
 
 
@@ -95,6 +100,7 @@ def rows(files):
         (OWN_TESTS | {"twice.py": RIGHT, "maths.py": ADD}, {"twice.py": "solution", "maths.py": "solution"}),
         (OWN_TESTS | {"twice.py": STARTER, "maths.py": ADD}, {"twice.py": "starter", "maths.py": "solution?"}),
         ({"test_all.py": BOTH, "twice.py": STARTER, "maths.py": "def add(a, b): pass"}, {"twice.py": "starter", "maths.py": "starter"}),
+        ({"test_task.py": BY_PATH, "twice.py": RIGHT}, {"twice.py": "solution"}),
         (PLAIN | {"twice.py": "class Double:\n    pass"}, {"twice.py": "starter"}),
         (PLAIN | {"twice.py": RIGHT + "class Odd(Exception):\n    pass"}, {"twice.py": "solution"}),
         (

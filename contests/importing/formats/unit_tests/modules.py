@@ -193,7 +193,8 @@ class Modules:
                     modules = [".".join([*above, module or ""]).strip(".")]
                     members = tuple(alias.name for alias in names)
                 case ast.Call(args=[ast.Constant(str(text)), *_]):
-                    modules = [text] if last_name(node) in IMPORTING_CALLS else []
+                    is_import = last_name(node) in IMPORTING_CALLS and not self._is_made_up(text, name)
+                    modules = [text] if is_import else []
                 case ast.Assign([ast.Name("pytest_plugins")], value):
                     modules = [plugin for plugin in strings_in(value) if plugin != "pytester"]
                 case ast.Constant(str(text)) if script := SCRIPT.match(text):
@@ -202,6 +203,12 @@ class Modules:
                     modules, is_optional = [text], True
             for dotted in filter(str.isprintable, modules):
                 yield Import(dotted.replace(".", "/"), members, is_optional)
+
+    def _is_made_up(self, module: str, importer: str) -> bool:
+        """Return True for the name under which tests register a file that they load by its path."""
+        text = text_of(self.files[importer])
+        registers = "spec_from_file_location" in text and "sys.modules[" in text
+        return registers and not self.resolve(Import(module.replace(".", "/")), importer)
 
     def _may_be_imported(self, text: str, importer: str) -> bool:
         """Return True if a string names one of the files, and can reach an `import_module(name)`."""
