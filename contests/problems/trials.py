@@ -45,7 +45,7 @@ class Timing:
     is_accepted: bool
     """Also true if the package's grader accepts it with a part of the points."""
 
-    is_skipped: bool = False
+    lacks_language: bool = False
     language: str = ""
     """The id of the language that it ran in."""
 
@@ -198,7 +198,7 @@ def _timing(row: Row, *, keeps_failing: bool) -> Timing:
         must_pass=must_pass(item.promise),
         must_time_out=must_time_out(item.promise),
         is_accepted=item.found == Verdict.ACCEPTED or (item.state == PromiseState.KEPT and may_lose_points(item.promise)),
-        is_skipped=item.state == PromiseState.SKIPPED or item.note == no_runner_has(item.language),
+        lacks_language=not item.language or item.note == no_runner_has(item.language),
         language=item.language,
         bounds_limit=bool(timed_tests(item.promise)),
         bound_seconds=None if item.bound_ms is None else item.bound_ms / 1000,
@@ -258,7 +258,7 @@ def _covers_languages(correct: list[Timing]) -> bool:
     others = [one for one in correct if one not in timed]
     # A solution in Python 2 shows that the jury wants Python to pass, and teams have Python 3.
     lacks_python = _has_python(others) and not _has_python(timed)
-    return all(one.is_skipped for one in others) and not lacks_python
+    return all(one.lacks_language for one in others) and not lacks_python
 
 
 def _has_python(solutions: list[Timing]) -> bool:

@@ -30,6 +30,7 @@ BOTH = "import maths\n" + TESTS
 READS = TESTS + "def test_file():\n    assert open('answers.txt').read() == '42'\n"
 FROM_TOP = "from course.week1 import twice\ndef test_three():\n    assert twice.double(3) == 6\n"
 OWN_TESTS = PLAIN | {"test_maths.py": "import maths\ndef test_add():\n    assert maths.add(1, 2) == 3\n"}
+SHAPES = "class Shape:\n    def area(self): raise NotImplementedError\nclass Dot(Shape):\n    def area(self): return self.a * self.b\n"
 TWO_NAMES = {"test_twice.py": TESTS.replace("import double", "import double, add")}
 BY_PATH = """\
 import importlib.util, sys
@@ -75,6 +76,15 @@ def rows(files):
         ),
         (PLAIN | {"twice.py": STARTER, "words.txt": ""}, {"twice.py": "starter", "words.txt": "not used?"}),
         (TWO_NAMES | {"twice.py": STARTER + ADD}, {"twice.py": "starter?"}),
+        (
+            PLAIN | {"solution/twice.py": RIGHT, "twice.py": RIGHT + "class Leaf:\n    def size(self): return 0"},
+            {"solution/twice.py": "solution", "twice.py": "not used?"},
+        ),
+        ({"test_twice.py": TESTS.replace("import double", "import double, Shape"), "twice.py": RIGHT + SHAPES}, {"twice.py": "solution?"}),
+        (
+            {"test_twice.py": TESTS + "    import os; os.listdir()", "twice.py": RIGHT, "case1.txt": "1"},
+            {"twice.py": "solution", "case1.txt": "not used?"},
+        ),
         (TWO_NAMES | {"twice.py": STARTER + ADD, "mine.py": RIGHT + ADD}, {"twice.py": "starter", "mine.py": "not used"}),
         ({"test_twice.py": READS, "answers.txt": "42"}, {"twice.py": "pupils write it", "answers.txt": "given?"}),
         (PLAIN | {f"scans/{at}.dat": "" for at in range(30)}, {"twice.py": "pupils write it", "scans/": "not used?"}),

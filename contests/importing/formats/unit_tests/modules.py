@@ -132,7 +132,10 @@ class Modules:
         """Return the names of those that have yet to be written."""
         with suppress(Unconvertible):
             definitions = [line for line in self.tree(name).body if isinstance(line, DEFINITIONS)]
-            return {line.name for line in definitions if is_blank(line)}
+            classes = [line for line in definitions if isinstance(line, ast.ClassDef)]
+            # A base class stays blank in a finished module too.
+            bases = {last_name(base) for line in classes for base in line.bases}
+            return {line.name for line in definitions if is_blank(line)} - bases
         return set()
 
     def has_written(self, name: str, wanted: set[str]) -> bool:
@@ -149,7 +152,9 @@ class Modules:
         functions = [node for node in ast.walk(tree) if isinstance(node, FUNCTIONS)]
         # An abstract method stays empty in a finished module too.
         functions = [one for one in functions if "abstractmethod" not in map(last_name, one.decorator_list)]
-        bodies = [[] if is_blank(one) else one.body for one in functions]
+        # A finished class often has a method that only returns 0 or False.
+        blank = [one for one in functions if one in tree.body and is_blank(one)]
+        bodies = [[] if one in blank else one.body for one in functions]
         # A class with a base, such as an exception, needs no body.
         classes = [line for line in tree.body if isinstance(line, ast.ClassDef) and not line.bases]
         bodies += [one.body for one in classes if all(map(is_placeholder, one.body))]

@@ -15,6 +15,7 @@ from contests.importing.formats.unit_tests.reach import Reach
 from runners.agent.rules.findings import listed
 
 TO_DO = re.compile(r"TODO|FIXME|(?i:your code)")
+LISTS_FOLDER = re.compile(r"listdir|scandir|iterdir|walk\(|glob\(")
 MAX_ROWS_OF_FOLDER = 20
 DO_NOT_GIVE = "If pupils or their programs write it, do not give it."
 NO_FILE = (
@@ -300,6 +301,9 @@ class Exercise(Reach):
     @cached_property
     def _may_need_data(self) -> bool:
         """False if there is a finished solution, whose trial shows that it needs no further file."""
+        # Tests that loop over a folder pass without its files, and then pass every program.
+        if LISTS_FOLDER.search(self._text):
+            return True
         for versions in self._versions.values():
             solution = versions.get(Role.SOLUTION) or versions.get(None)
             if solution is None or any(self.modules.gaps(solution)):
