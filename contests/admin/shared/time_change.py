@@ -23,6 +23,7 @@ from config.shared.confirmation import CONFIRM, Unconfirmed
 from config.shared.pages.not_done import note_question
 from config.shared.signing import actor
 from contests.admin.shared.consequences import consequences_of, late_but_in_time, warn_of
+from contests.admin.shared.one_path import ALLOW_TWINS
 from contests.admin.shared.opened_dialog import Moment, OpenedDialog, present_moment, read_opened, who_changed_what
 from contests.changes.hiding import hidden_letters
 from contests.changes.path import current_attempt
@@ -119,7 +120,8 @@ class TimeChangeForm(ActionForm):
     def question_digest(self) -> str:
         """Return the digest of the plan that is shown. A dialog that only comes back with a mistake keeps the one that it had."""
         if self.shown is None:
-            return str(self.data.get(CONFIRM, ""))
+            # The tick of "Allow it" is not shown again, so its question must be.
+            return "" if ALLOW_TWINS in self.data else str(self.data.get(CONFIRM, ""))
         return replace(question_in(self.request), key=self.shown.warnings).digest
 
     def describe(self, cleaned_data: dict[str, Any]) -> Change:

@@ -349,7 +349,7 @@ def test_a_rejudging_is_on_hold_shows_its_effect_and_can_be_undone(cup, jury):
     assert counting(sent) == "Wrong answer"
 
     for act, verdict in (("apply", "Accepted"), ("undo", "Wrong answer")):
-        jury.post(reverse(f"admin:judging_rejudging_{act}", args=[batch.id]), {"reason": "as decided"})
+        jury.post(reverse(f"admin:judging_rejudging_{act}", args=[batch.id]), {"reason": "as decided"}, confirms=True)
         assert counting(sent) == verdict
         assert "Ravens 0 → 1" in words(jury.get(answer.headers["Location"]))
 
