@@ -127,7 +127,7 @@ def test_an_unlisted_team_works_freely_until_tries_are_limited(exam, clock):
     assert OpenForm(logged_in(UserFactory(superuser=True)), f"/admin/contests/activity/{exam.activity.id}/admit/").send(admitted=[])
     with pytest.raises(AwaitsAdmission):
         exam.sent(team)
-    assert ("have not let you in" in words(second.get("/contests/cup")), red_alerts()) == (True, [])
+    assert ("The teacher did not let you in" in words(second.get("/contests/cup")), red_alerts()) == (True, [])
 
     script, listing = operator(), {"teams": [{"login": "newts", "name": "Newts"}]}
     asked = post(script, "activities/cup/teams", **listing).json()
