@@ -190,7 +190,7 @@ def test_a_bonus_leaves_the_exported_maximum_and_lets_full_points_solve(transact
         play.send(team, play.own_problem, ("Accepted", 20, 20))
 
     for team, points in ((play.rival, 25), (third, 20)):
-        play.course.jury.post(reverse("jury_grade", args=["course", team.id, play.own_problem.lane_id]), {"points": points})
+        play.course.jury.post(reverse("jury_grade", args=["course", team.id, play.own_problem.lane_id]), {"points": points}, confirms=True)
 
     board = board_of(play.contest, EVERYTHING, now=database_now())
     cells = [board.row_of(team.id).cells[str(play.own_problem.lane_id)] for team in (play.reader, play.rival, third)]

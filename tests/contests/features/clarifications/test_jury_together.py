@@ -174,7 +174,7 @@ def test_a_dialog_says_that_the_team_reads_its_reason(cup, jury):
     leave_out, count_again = (reverse(f"admin:judging_submission_{act}", args=[sent.id]) for act in ("leave_out", "count_again"))
 
     asked = words(jury.get(leave_out))
-    jury.post(leave_out, {"reason": "The coach helped"})
+    jury.post(leave_out, {"reason": "The coach helped"}, confirms=True)
 
     assert "The team reads this" in asked
     assert "The jury: “The coach helped”" in words(cup.browser(Role.TEAM).get("/contests/cup"))
