@@ -212,7 +212,7 @@ class School:
                 self.collectors.add(cell)
 
     def _check_alerts(self) -> None:
-        red = {(one.where.title, one.button) for one in stopped_teams.troubles(None, self.model.now) if one.red}
+        red = {(one.contest.title, one.button.label) for one in stopped_teams.troubles(None, self.model.now) if one.is_red}
         stopped = {(cell.contest, "Allow it here") for cell, _ in self.model.losses(within=HOUR)}
         early = {(keeper, "Allow it there") for _, keeper in self.model.seen_early()}
         assert red == stopped | early
