@@ -241,3 +241,7 @@ def test_start_leaves_the_folder_of_a_site_with_its_own_database(checkout):
     with pytest.raises(SystemExit, match="holds the files of another database"):
         launch.prepare(["start", "--data", str(checkout)])
     assert not (checkout / "kind").exists()
+
+
+def test_another_programs_variable_may_have_small_letters(checkout):
+    assert load(checkout, "no_proxy=localhost") == {"no_proxy": "localhost"}

@@ -91,6 +91,15 @@ def test_a_contest_without_a_part_is_told_which_problems_open_and_can_confirm_th
     assert form.send()
 
 
+def test_only_the_first_copied_part_takes_the_place_of_an_unused_one(earlier, contest):
+    own = RoundFactory(activity=contest)
+    routing.assign(RoundFactory(activity=earlier, position=9), factories.work().problem, slug="Z")
+
+    parts = parts_to_copy(contest, source=earlier).parts
+
+    assert [part.id == own.id for part in parts] == [True, False]
+
+
 @pytest.mark.parametrize("has_problems", [True, False])
 def test_a_copied_part_takes_the_place_only_of_a_part_without_problems(earlier, contest, has_problems):
     own = RoundFactory(activity=contest)

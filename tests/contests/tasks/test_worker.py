@@ -5,12 +5,14 @@ import signal
 import subprocess
 import sys
 from pathlib import Path
+from types import SimpleNamespace
 
 import httpx
 import pytest
 from django.db import connection
 
 from contests.tasks.tables import rows
+from contests.tasks.worker import Worker
 from judging.models import Installation, Maintenance
 from tests.support.harness.patience import until
 from tests.support.harness.sample_tasks import fail, lines, note_priority, wait_for_file
@@ -110,3 +112,14 @@ def answers(server):
         return server.http.get(f"{server.url}health")
     except httpx.TransportError:
         return None
+
+
+def test_a_worker_waits_although_an_attempt_has_lost_its_process(monkeypatch):
+    waited = []
+    monkeypatch.setattr("multiprocessing.connection.wait", lambda sentinels, _: waited.append(sentinels))
+    worker = Worker()
+    worker._attempts = [SimpleNamespace(child=None), SimpleNamespace(child=SimpleNamespace(sentinel=7))]
+
+    worker._wait(1)
+
+    assert waited == [[7]]

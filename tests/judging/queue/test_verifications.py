@@ -108,3 +108,12 @@ def test_the_contests_work_overtakes_all_of_the_jurys(begun):
     first = claimed(factories.box().id)
 
     assert first.row.id == contest.job
+
+
+def test_a_language_that_no_runner_has_skips_only_its_own_solution(begun, monkeypatch):
+    batch = begun()
+    monkeypatch.setattr("judging.queue.background.verifications.all_lack", lambda *_, **__: True)
+
+    assert send_in(batch.items.first().id)
+
+    assert states(batch) == ["skipped"] + ["waiting"] * (MANY - 1)

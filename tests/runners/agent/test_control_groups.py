@@ -285,3 +285,17 @@ def test_leftovers_are_found_by_their_prefix_only(v2):
         (own / name).mkdir()
 
     assert Hierarchy2(own).leftovers("a1.") == [Group2(own / "a1.0"), Group2(own / "a1.1")]
+
+
+@pytest.mark.parametrize("is_own", [True, False])
+def test_only_the_runners_own_group_is_written_although_it_looks_read_only(v2, monkeypatch, is_own):
+    own = v2 / "system.slice" / "assize.service"
+    folder = own if is_own else own.parent
+    control = folder / "cgroup.subtree_control"
+    control.write_text("")
+    monkeypatch.setattr(os, "access", lambda *_: False)
+
+    # Its own must be tried, so that the failure names the cause.
+    Hierarchy2(own)._enable(folder)
+
+    assert ("+memory" in control.read_text()) is is_own

@@ -161,3 +161,12 @@ def test_a_key_that_means_nothing_is_a_note_in_a_package_and_a_fault_in_a_jobs_c
     assert read.configured({}).max_score == 100
     with pytest.raises(Invalid, match="unknown key 'shape'"):
         read.configured({"shape": "round"})
+
+
+def test_a_problem_with_a_checker_needs_no_answers(package):
+    config = PLAIN + "checker: {source: checker/check.py, language: python}\n"
+    folder = package(config, SUM, {"checker/check.py": "print('OK')"})
+    for answer in folder.glob("tests/*.out"):
+        answer.unlink()
+
+    assert {test.answer for test in read_package(folder).tests} == {None}
