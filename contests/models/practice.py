@@ -1,4 +1,4 @@
-"""Which contest and which problems are the copies in which any account practises (contests/features/practice/)."""
+"""The copies of a contest and its problems in which any account practises."""
 
 from collections.abc import Collection
 from uuid import UUID

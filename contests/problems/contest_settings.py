@@ -22,12 +22,14 @@ def time_limit(task: Assignment) -> float | None:
 
 def with_time_limit(stored: str, seconds: float | None) -> str:
     """Return a configuration with this time limit, or without any."""
-    config = read_object(stored)
-    old = config.get("limits")
-    limits = {name: value for name, value in (old if isinstance(old, dict) else {}).items() if name != "timeMs"}
+    config = dict(read_object(stored))
+    old = config.pop("limits", None)
+    limits = dict(old) if isinstance(old, dict) else {}
+    limits.pop("timeMs", None)
     if seconds:
         limits["timeMs"] = round(seconds * 1000)
-    config = {name: value for name, value in config.items() if name != "limits"} | ({"limits": limits} if limits else {})
+    if limits:
+        config["limits"] = limits
     return json.dumps(config, separators=(",", ":")) if config else ""
 
 

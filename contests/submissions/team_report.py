@@ -104,7 +104,10 @@ def _without_hidden_failure(props: dict[str, Any], tests: Sequence[Test]) -> dic
 
 
 def _readable(tests: Sequence[Test], allowed: FeedbackAccess) -> list[Test]:
-    return [test for test in tests if (allowed.samples if test.is_sample else allowed.tests)]
+    def is_readable(test: Test) -> bool:
+        return allowed.samples if test.is_sample else allowed.tests
+
+    return list(filter(is_readable, tests))
 
 
 def _other_shown_test(sent: ContestSubmission, secrecy: Secrecy, job: Job, tests: Sequence[Test]) -> int | None:

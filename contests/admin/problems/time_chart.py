@@ -10,7 +10,7 @@ from contests.problems.review import SUGGESTED_TIME
 
 MEASURED_LIMIT = "The package names no time limit, so the jury's solutions were timed for it."
 LIMIT_AT = 60
-"""Where the chart draws the time limit, in percent of its width."""
+"""The place of the time limit in the chart, in percent of its width."""
 
 
 @dataclass(frozen=True)

@@ -1,4 +1,4 @@
-"""What one audience sees of a contest at one moment, as `contests.visibility.access` decides it."""
+"""One audience's view of a contest at one moment, by the rules of `contests.visibility`."""
 
 from dataclasses import dataclass, replace
 from datetime import datetime

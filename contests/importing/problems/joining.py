@@ -181,7 +181,7 @@ def join_statements(places: list[Place], documents: Files, workspace: Workspace)
     files = [file for _, file in documents]
     for place, fitting in files_by_owner(public, places).items():
         certain = [one for one in fitting if one.is_certain]
-        # Beside `1-2.md`, the documents that share only the number 1 with the problem `1-2` are no rivals.
+        # Beside `1-2.md`, the documents that share only the number 1 with the problem `1-2` are not rivals.
         namesakes = certain if any(one.path.stem == place.folder.name for one in certain) else fitting
         if place.has_document or len(namesakes) > MAX_COMPARED:
             continue

@@ -36,7 +36,7 @@ class Namesake:
 
 
 class _Rank(NamedTuple):
-    """How well a file fits a problem. An earlier member outweighs all later ones."""
+    """The fit between a file and a problem. An earlier member outweighs all later ones."""
 
     is_of_same_round: bool
     is_ticked: bool

@@ -225,7 +225,8 @@ class ContestWatch:
                 continue
             if own:
                 earlier = self._checked.get(wanted)
-                if render := changed_submissions(page, state, earlier.state if earlier else None):
+                render = changed_submissions(page, state, earlier.state if earlier else None)
+                if render:
                     found.own_parts[wanted] = render
                 state = self._note_check(wanted, state, own, snapshot)
             found.pages[wanted] = state

@@ -50,7 +50,7 @@ class _Outcome(Enum):
 
 
 class _Search:
-    """What other contests keep secret from one contest's visitors and teams, at any moment."""
+    """Finds other contests' secrets from one contest's visitors and teams, at any moment."""
 
     def __init__(self, contest: Activity, teams: QuerySet[Participant]) -> None:
         self._contest = contest

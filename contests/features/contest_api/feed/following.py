@@ -1,4 +1,4 @@
-"""What the server needs to keep a feed open after its view has returned (contests/features/contest_api/feed/open_feeds.py)."""
+"""Keep a feed open after its view has returned. `open_feeds.py` uses this on the server."""
 
 from collections.abc import Collection
 from dataclasses import dataclass

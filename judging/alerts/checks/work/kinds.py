@@ -21,7 +21,7 @@ def pools_in_trouble(facts: AlertFacts, survey: Survey) -> set[str]:
     if facts.contest is None:
         return set(facts.pools)
     if facts.kind == STUCK.name:
-        # What stops a whole contest has the kind CONTEST.
+        # A cause that stops a whole contest has the kind CONTEST.
         return set()
     works = [work for work in survey.expected if work.contest == facts.contest]
     return {pool for work in works for pool in work.pools}
