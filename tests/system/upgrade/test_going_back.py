@@ -29,7 +29,12 @@ AS_DIRECTOR = """
 from django.contrib.auth.models import User
 from django.urls import reverse
 from tests.factories import logged_in
-from tests.support.pages.open_forms import OpenForm
+
+try:
+    from tests.support.pages.open_forms import OpenForm
+except ModuleNotFoundError:
+    # The script also runs in a checkout of the last release.
+    from tests.support.open_forms import OpenForm
 
 browser = logged_in(User.objects.get(username="director"))
 OpenForm(browser, reverse("admin:judging_installation_{action}")).save()
