@@ -8,6 +8,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 PROJECT = Path(__file__).resolve().parents[2]
 THEIRS = """
 import pytest
@@ -24,6 +26,7 @@ class TestTheirStore(QueueContract):
 """
 
 
+@pytest.mark.exhaustive
 def test_another_project_runs_it_from_its_own_tests(tmp_path):
     folder = tmp_path / "tests"
     folder.mkdir()

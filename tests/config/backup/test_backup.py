@@ -113,6 +113,7 @@ def test_the_dump_keeps_the_value_of_a_sequence_that_was_used_once():
     assert b"SELECT pg_catalog.setval('public.used_once', 1);" in dump
 
 
+@pytest.mark.exhaustive
 def test_files_that_come_and_go_during_a_backup_leave_it_consistent(file, elsewhere, monkeypatch):
     unused, listed = factories.stored_file(b"unused"), stored.blobs
     sources = iter([b"before the last snapshot", b"after it"])
@@ -250,6 +251,7 @@ def test_a_damaged_or_newer_backup_is_refused_before_any_change(file, elsewhere)
         assert default_storage.listdir("") == ([], [])
 
 
+@pytest.mark.exhaustive
 def test_lost_files_fail_both_commands_but_the_rest_is_saved(file, elsewhere):
     missing, damaged = sorted(blob_name(factories.stored_file(content).sha256) for content in (b"one", b"two"))
     default_storage.delete(missing)
@@ -265,6 +267,7 @@ def test_lost_files_fail_both_commands_but_the_rest_is_saved(file, elsewhere):
         assert Submission.objects.count() == 1
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("marker", [None, b"0123"])
 def test_a_restore_writes_the_id_of_its_backup_but_replaces_no_other_sites(elsewhere, tmp_path, marker):
     files.store([b"1"], name="a.py", most_bytes=2)
@@ -325,6 +328,7 @@ def test_a_backup_neither_overwrites_a_file_nor_leaves_half_of_one(tmp_path, els
     assert list(tmp_path.iterdir()) == [tmp_path / "old.zip"]
 
 
+@pytest.mark.exhaustive
 def test_a_restored_fleet_admits_with_its_token_and_forgets_its_old_members(file, elsewhere):
     fleet = Fleet.add(tags=["exam"])
     fleet.join()
@@ -340,6 +344,7 @@ def test_a_restored_fleet_admits_with_its_token_and_forgets_its_old_members(file
         equal()
 
 
+@pytest.mark.exhaustive
 def test_daily_backups_share_one_copy_of_a_toolchain_which_a_restore_brings_back(file, elsewhere, settings, tmp_path):
     settings.DATA_DIR, content = tmp_path, toolchains.archive()
     (tmp_path / "python.tgz").write_bytes(content)
@@ -357,6 +362,7 @@ def test_daily_backups_share_one_copy_of_a_toolchain_which_a_restore_brings_back
         assert "upload the same file" in restored(daily.rename(tmp_path / "alone.zip"), "--replace")
 
 
+@pytest.mark.exhaustive
 def test_a_restored_webhook_sends_nothing_and_says_so(file, elsewhere, monkeypatch):
     monkeypatch.setattr("contests.features.webhooks.sending.post_all", lambda *_: pytest.fail("It sent."))
     some_message(factories.ParticipantFactory())

@@ -272,7 +272,7 @@ def test_an_environment_of_another_minor_version_is_made_anew(clone, stamp):
     assert run(clone) == "inside 1.0 []\n"
 
 
-@pytest.mark.gate
+@pytest.mark.exhaustive
 def test_an_environment_whose_older_python_still_works_is_made_anew(clone):
     packages = clone / ".venv/lib/python3.11/site-packages"
     packages.mkdir(parents=True)

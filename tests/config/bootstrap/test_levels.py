@@ -67,6 +67,7 @@ def passed(output):
     return set(re.findall(r"PASSED \S+::test_(\w+)", output))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("arguments", "expected"),
     [
@@ -84,6 +85,7 @@ def test_the_nearest_mark_decides_and_a_named_file_runs_whole(tmp_path, argument
     assert passed(run(tmp_path, *arguments)) == expected
 
 
+@pytest.mark.exhaustive
 def test_wide_has_the_first_case_of_what_the_gate_lacks_and_long_has_the_rest(tmp_path):
     for folder in ("tests/judging", "tests/system/kill"):
         (tmp_path / folder).mkdir(parents=True)
@@ -97,6 +99,7 @@ def test_wide_has_the_first_case_of_what_the_gate_lacks_and_long_has_the_rest(tm
     assert cases("long") == {("judging", "outside[a]"), ("judging", "inside[a]"), *journeys}
 
 
+@pytest.mark.exhaustive
 def test_a_quick_test_is_repeated_if_it_was_skipped_or_tries_more_values(tmp_path):
     (tmp_path / "test_repeated.py").write_text(REPEATED)
     assert "2 passed, 1 skipped" in run(tmp_path, "--junitxml=report.xml")

@@ -61,6 +61,7 @@ def test_the_secret_of_a_development_machine_is_kept_for_its_user_alone(tmp_path
     assert (tmp_path / "secret").stat().st_mode & 0o777 == 0o600
 
 
+@pytest.mark.exhaustive
 def test_the_pool_is_there_in_production_and_its_size_a_variable():
     pool = "s.DATABASES['default']['OPTIONS']['pool']"
 
@@ -88,6 +89,7 @@ def test_a_mistyped_value_is_refused_in_a_sentence(name, typed, refusal):
     assert (asked.returncode, asked.stdout, asked.stderr) == (1, "", f"{name} {refusal}\n")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_a_secret_may_begin_with_a_dollar_sign():
     assert tell("s.SECRET_KEY", PRODUCTION | {"ASSIZE_SECRET_KEY": "$HOME" + "x" * 50}) == "$HOME" + "x" * 50
@@ -100,6 +102,7 @@ def test_names_may_have_blanks_between_them():
     assert named == "['judge.example', 'www.judge.example']"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_members_of_the_database_url_that_django_does_not_know_reach_libpq():
     url = "postgresql://a:p%40ss@h1:6000/contest?sslmode=require"
@@ -191,6 +194,7 @@ def test_help_starts_no_database(monkeypatch, tmp_path):
     assert list(Path(tmp_path).iterdir()) == []
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("address", "origins"), [("https://Judge.example:443/judge/", ["https://judge.example"]), ("judge.example", [])])
 def test_forms_may_come_from_the_public_address(address, origins):
     assert tell("s.CSRF_TRUSTED_ORIGINS", PRODUCTION | {"ASSIZE_PUBLIC_URL": address}) == str(origins)

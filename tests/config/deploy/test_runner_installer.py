@@ -112,6 +112,7 @@ def machine(transactional_db, tmp_path):
             made.shut_down()
 
 
+@pytest.mark.exhaustive
 def test_a_pasted_token_joins_the_fleet_is_in_one_private_file_and_outlasts_an_upgrade(machine):
     lab = Fleet.add("lab")
 

@@ -208,6 +208,7 @@ def test_a_site_that_trusts_a_missing_proxy_is_found_by_calling_it(settings):
         assert "status 404" in doctor()
 
 
+@pytest.mark.exhaustive
 def test_trying_the_proxy_leaves_no_warning_in_the_log_of_the_site(settings, tmp_path):
     log = tmp_path / "site.log"
     with serving(log=log, ASSIZE_SECRET_KEY=settings.SECRET_KEY) as site:

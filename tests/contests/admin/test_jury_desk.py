@@ -153,6 +153,7 @@ def test_next_and_previous_stay_in_the_list_that_the_reader_came_from(cup, jury)
     assert not elements(page, "[data-key=k]")
 
 
+@pytest.mark.exhaustive
 def test_only_a_program_of_usual_length_has_colours(cup, jury):
     pages = [jury.get(page_of(cup.sent(cup.ravens, b"print(1)  # one more\n" * lines))) for lines in (10, 3000)]
 
@@ -160,6 +161,7 @@ def test_only_a_program_of_usual_length_has_colours(cup, jury):
     assert words(pages[1]).count("print(1)") == 3000
 
 
+@pytest.mark.exhaustive
 def test_a_program_that_is_too_long_for_the_page_says_so_and_can_be_downloaded_whole(cup, jury):
     long = b"print(1)\n" * 30_000
     page = jury.get(page_of(cup.sent(cup.ravens, long)))

@@ -31,6 +31,7 @@ def test_a_program_that_keeps_the_lexer_busy_is_shown_without_colours_and_still_
     assert sum(row.mark == "new" for row in rows) == 2899
 
 
+@pytest.mark.exhaustive
 def test_a_program_of_very_many_lines_is_cut_and_says_so(cup, page_of):
     page = page_of(cup.sent(cup.ravens, b"1,\n" * 20_000))
 

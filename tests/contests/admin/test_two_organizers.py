@@ -77,6 +77,7 @@ def form() -> dict:
     return {"reason": "Mine", "anyway": "on", "password": "secret", "title": "Mine", "mode": "ordinary", "package": package}
 
 
+@pytest.mark.exhaustive
 def test_no_page_and_no_dialog_reaches_the_other_organizer(scene):
     wrong, stored = {}, rows_of(scene)
     every = addresses(scene.ours)

@@ -15,6 +15,7 @@ from contests.importing.formats.unit_tests.layout import HIDDEN_TESTS, Hidden
 from contests.importing.problems.finding import Search
 from contests.importing.problems.unit_tests import write_layout
 from runners.agent.packages.icpc.package import read_package
+from tests.support.harness.levels import first_in_gate
 from tests.support.problems.dropping import archive
 from tests.support.problems.foreign_problems import write_files
 from tests.support.problems.unit_test_drops import confirmed_rows
@@ -388,7 +389,7 @@ def passed_here(package, program):
     return passed
 
 
-@pytest.mark.parametrize("row", TABLE.values(), ids=TABLE)
+@first_in_gate("row", TABLE.values(), ids=TABLE)
 def test_the_same_tests_pass_or_the_drop_names_the_difference(tmp_path, row):
     files = {row.file: row.tests, **dict(row.more)}
 
@@ -507,7 +508,7 @@ WITH_PYTEST = f"{FARE_TESTS}{FARE_CASE}import pytest\ndef test_approx(): assert 
 
 
 @pytest.mark.gate
-@pytest.mark.parametrize(("tests", "count"), [(FARE_TESTS, 5), (FARE_CASE, 2), (WITH_PYTEST, 8)], ids=["functions", "unittest", "pytest"])
+@first_in_gate(("tests", "count"), [(FARE_TESTS, 5), (FARE_CASE, 2), (WITH_PYTEST, 8)], ids=["functions", "unittest", "pytest"])
 def test_a_value_that_equals_everything_passes_no_test_unless_it_is_the_tests_own(tmp_path, tests, count):
     helpers = {"helpers.py": FARE_HELPERS} if "helpers" in tests else {}
     package, _ = package_of(tmp_path, {"test_taxi.py": tests} | helpers, dict.fromkeys(helpers, "given"))

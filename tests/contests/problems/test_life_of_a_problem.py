@@ -6,7 +6,6 @@ The runners are scripted. Their reports pass the same code as those of real ones
 import json
 from datetime import timedelta
 
-import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 from django.urls import reverse
@@ -29,6 +28,7 @@ from runners.agent.jobs.function.interface import report_of
 from runners.agent.rules.named_tests import with_named_tests
 from tests import factories
 from tests.support.apis.tokens import post, program_of
+from tests.support.harness.levels import first_in_gate
 from tests.support.jobs.channel import claimed_by, outcome_of
 from tests.support.pages.reading import words
 from tests.support.pages.site import pdf
@@ -250,7 +250,7 @@ def publish_and_erase(course, folder):
     assert not Attachment.objects.filter(delivery__job__submission__author__isnull=False).exists()
 
 
-@pytest.mark.parametrize("make", [Package, Function, Image])
+@first_in_gate("make", [Package, Function, Image])
 def test_the_life_of_a_problem(transactional_db, tmp_path, make):
     course = Course(scoring="best")
     kind = make(course)

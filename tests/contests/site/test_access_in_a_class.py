@@ -194,6 +194,7 @@ def pages_of_run(run: str) -> list[str]:
     return [*addresses, reverse("admin:judging_submission_sources")]
 
 
+@pytest.mark.exhaustive
 def test_an_operator_finds_what_the_role_allows_but_no_run_and_no_draft_of_another(planted):
     addresses = [*planted.doors(site_addresses), *planted.doors(jury_addresses), *pages_of_run(planted.ids["run"])]
     addresses.append(f"/admin/contest/cup/submissions/{planted.sent.id}/tests/3/input")

@@ -22,6 +22,7 @@ from judging import queue
 from judging.queue import Report
 from tests import factories
 from tests.contests.changes.scene import echo_package
+from tests.support.harness.levels import first_in_gate
 from tests.support.pages.reading import words
 from tests.support.problems.own_types import API, GOLF, Course
 
@@ -114,7 +115,7 @@ class Play:
         return [*seen, self.course.team.get(f"{API}/submissions").json()]
 
 
-@pytest.mark.parametrize("scoring", Scoring)
+@first_in_gate("scoring", Scoring)
 def test_a_rival_changes_neither_a_teams_cells_nor_what_it_reads_in_the_freeze(db, scoring):
     rng = random.Random(f"{scoring} 1")
     play = Play(scoring)

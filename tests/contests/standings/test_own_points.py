@@ -21,6 +21,7 @@ from contests.visibility.access import EVERYTHING
 from runners.agent.rules.verdicts import Verdict
 from tests import factories
 from tests.support.apis.tokens import post
+from tests.support.harness.levels import first_in_gate
 from tests.support.pages.open_forms import form_with, values_in
 from tests.support.pages.reading import elements, words
 from tests.support.problems.own_types import API, Course
@@ -387,7 +388,7 @@ def test_a_verdict_by_hand_does_not_take_away_the_maximum_that_the_judge_named(c
     assert "Golf (20)" in exported_heading(course)
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("answer", "stored"),
     [({"out_of": "3"}, (3, "own")), ({"out_of": "7,5"}, (7.5, "own")), ({"out_of": ""}, (100, "points")), ({}, (100, "points"))],
 )
@@ -411,7 +412,7 @@ def test_the_forms_ask_out_of_how_many_if_the_judges_maxima_differ(course, answe
     assert ManualGrade.objects.values_list("points", "max_score").get() == (2, 2)
 
 
-@pytest.mark.parametrize(("answer", "given", "maximum"), [("set", 150, 150), ("leave", 100, 100)])
+@first_in_gate(("answer", "given", "maximum"), [("set", 150, 150), ("leave", 100, 100)])
 def test_a_score_above_the_problems_maximum_raises_a_question_and_no_maximum(course, answer, given, maximum):
     course.judge(score=100)
     assert "do not fit" not in overview(course)
@@ -437,7 +438,7 @@ def test_a_judge_with_one_maximum_raises_no_question(course):
     assert "There is nothing to decide" in words(course.act("fit_points", answer="leave"))
 
 
-@pytest.mark.parametrize(("answer", "given", "result"), [("set", 20, 20), ("scale", 10, 10), ("leave", 100, 100)])
+@first_in_gate(("answer", "given", "result"), [("set", 20, 20), ("scale", 10, 10), ("leave", 100, 100)])
 def test_the_jury_is_asked_until_it_answers(course, answer, given, result):
     course.judge()
     rival_gets(course, WRONG, score=5, maxScore=20)

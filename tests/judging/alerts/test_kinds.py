@@ -188,6 +188,7 @@ def rows_read_by(act) -> int:
     return sum(counts)
 
 
+@pytest.mark.exhaustive
 def test_a_thousand_runners_bring_no_more_rows_than_ten(lesson, hall_1, operator, settings):
     settings.METRICS_TOKEN = "secret"
     describe(hall_1, judges={"golf@1": "0" * 64})

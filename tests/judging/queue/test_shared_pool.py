@@ -9,6 +9,7 @@ from statistics import median
 import pytest
 
 from judging import queue
+from tests.support.harness.levels import first_in_gate
 from tests.support.jobs.events import Event, numbered_runner
 from tests.support.jobs.queue import OPERATOR, claimed, report
 
@@ -143,7 +144,7 @@ def assert_contest_and_exam_hardly_wait(waits):
     assert max(waits[EXAM, "run"]) <= 30
 
 
-@pytest.mark.parametrize("runners", [4, 1])
+@first_in_gate("runners", [4, 1])
 def test_a_flood_of_homework_hardly_delays_a_contest_or_an_exam(still_clock, runners):
     works = scene(homework=True)
     without_turns = play(works, WithoutTurns(), runners=runners)
@@ -166,7 +167,8 @@ def test_an_exams_endless_loops_leave_a_contest_its_turns(still_clock, classes):
     assert median(waits[CONTEST, "submission"]) < 10
 
 
-@pytest.mark.parametrize("homework", [False, pytest.param(True, marks=pytest.mark.exhaustive)])
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("homework", [False, True])
 def test_the_runs_of_five_classes_stall_no_contest(still_clock, homework):
     works = scene(classes=True, homework=homework)
 

@@ -30,6 +30,7 @@ from runners.compilers import compilers_in
 from runners.models import Runner, RunnerState
 from runners.registration import note_pools
 from tests import factories
+from tests.support.harness.levels import first_in_gate
 from tests.support.jobs.queue import OPERATOR, claimed, report
 
 pytestmark = pytest.mark.django_db
@@ -231,7 +232,7 @@ def test_the_claim_decides_alike_far_down_the_queue(reason, clock):
     assert by_the_claim(scene, scene.send()) == (reason in {"none", "only a fallback"})
 
 
-@pytest.mark.parametrize("reason", sorted(REASONS.keys() - {"pool", "only a fallback"}))
+@first_in_gate("reason", sorted(REASONS.keys() - {"pool", "only a fallback"}))
 def test_all_other_conditions_hold_for_a_fallback(reason, clock):
     scene = make_scene(reason, clock)
     Runner.objects.filter(id=scene.runner).update(tags=["spare"])

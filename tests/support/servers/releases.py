@@ -27,9 +27,6 @@ ELEVENTH = "ebdb0e14"
 TWELFTH = "e7eae217"
 RELEASES = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH, TENTH, ELEVENTH, TWELFTH]
 THIRD_BACKUP = f"{THIRD}-backup"
-FOURTH_BACKUP = f"{FOURTH}-backup"
-FIFTH_BACKUP = f"{FIFTH}-backup"
-SIXTH_BACKUP = f"{SIXTH}-backup"
 BACKUPS = [f"{release}-backup" for release in RELEASES[RELEASES.index(THIRD) :]]
 
 SCHEMA = """
@@ -52,8 +49,8 @@ FROM auth_permission p LEFT JOIN auth_group_permissions x ON x.permission_id = p
 
 
 def every_release_and_backup():
-    """The gate restores the newest backup, and those up to 0.4.0, which have tests of their own."""
-    in_between = BACKUPS[BACKUPS.index(SIXTH_BACKUP) : -1]
+    """The gate restores the oldest and the newest backup, and upgrades every database."""
+    in_between = BACKUPS[1:-1]
     return [pytest.param(one, marks=[pytest.mark.exhaustive] * (one in in_between)) for one in (*RELEASES, *BACKUPS)]
 
 
@@ -65,7 +62,7 @@ def oldest_and_newest_in_gate(*releases):
 
 
 def only(name):
-    """Run a test on this release and its backup, in the gate: no later one has such data."""
+    """Run a test on this release, which alone has such data. Its backup is an exhaustive case."""
     return pytest.mark.parametrize("release", [name, pytest.param(f"{name}-backup", marks=pytest.mark.exhaustive)], indirect=True)
 
 

@@ -17,6 +17,7 @@ from judging import queue
 from judging.models import Submission
 from judging.queue import Report
 from tests import factories
+from tests.support.harness.levels import first_in_gate
 from tests.support.pages.browser import LAPTOP, PASSWORD, PHONE, come_back_to, contest, log_in
 
 __all__ = ["contest"]
@@ -56,7 +57,7 @@ def test_the_times_of_the_freeze_and_the_end_stand_apart(visit, contest, size):
 
 
 @pytest.mark.gate
-@pytest.mark.parametrize("size", [LAPTOP, PHONE], ids=["desktop", "phone"])
+@first_in_gate("size", [LAPTOP, PHONE], ids=["desktop", "phone"])
 def test_from_the_countdown_to_the_final_result(visit, shoot, contest, size):
     name = "phone" if size is PHONE else "desktop"
     page = visit(size)

@@ -55,6 +55,7 @@ def test_a_workbook_that_fills_the_memory_is_stopped():
     assert "takes more than the limit of 256 MB of memory" in refusal(FILES | {"xl/styles.xml": styles})
 
 
+@pytest.mark.exhaustive
 def test_the_longest_list_that_is_allowed_fits_the_limits():
     rows = [[number, f"Team {number}", f"team{number}", f"School {number}", "Year 9", "B 12", "DEU"] for number in range(1, 5001)]
     files = workbook_files(["No", "Team", "Login", "School", "Group", "Seat", "Country"], *rows)

@@ -142,7 +142,8 @@ TITLED = {
 }
 
 
-@first_in_gate("kind", TITLED)
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("kind", TITLED)
 def test_an_odd_package_is_added_quickly(contest, kind):
     files, title = TITLED[kind]
 

@@ -18,6 +18,7 @@ from runners.agent.running import RUN_TYPE
 from runners.agent.worker.spool import Spool
 from runners.models import Runner
 from tests import factories
+from tests.support.harness.levels import first_in_gate
 from tests.support.harness.patience import until
 from tests.support.harness.tasks import run_tasks
 from tests.support.jobs.channel import OPERATOR, free_port, serving
@@ -101,7 +102,7 @@ def verdicts(submission):
     return list(Result.objects.filter(submission=submission).values_list("verdict", flat=True))
 
 
-@pytest.mark.parametrize("transport", ["rest", "channel"])
+@first_in_gate("transport", ["rest", "channel"])
 def test_nothing_is_lost_stuck_or_judged_twice(lesson, gates, start, clock, monkeypatch, *, transport):
     monkeypatch.setattr("contests.features.runs.limits.LIMITS.run_wait", timedelta(hours=1))
     teacher = factories.logged_in(factories.UserFactory(is_staff=True, is_superuser=True))

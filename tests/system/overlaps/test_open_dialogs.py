@@ -21,6 +21,7 @@ from contests.visibility.access import Role, Window
 from judging.admin.sent_once import SAVED_ALREADY
 from tests import factories
 from tests.contests.changes.scene import dialog, typed
+from tests.support.harness.levels import first_in_gate
 from tests.support.jobs.locks import in_own_session
 from tests.support.pages.open_forms import OpenForm, posted
 from tests.support.pages.reading import elements, words
@@ -177,7 +178,7 @@ def test_every_dialog_that_changes_times_is_tried_here(jury):
     assert sorted(dialogs_that_change_times()) == sorted(DIALOGS)
 
 
-@pytest.mark.parametrize("name", DIALOGS)
+@first_in_gate("name", DIALOGS)
 def test_a_dialog_tells_of_a_colleague_s_change_and_saves_once(cup, jury, name):
     row, mine, theirs, changed = DIALOGS[name](cup)
     form = OpenForm(jury, dialog(row, name.partition("/")[2]))

@@ -5,7 +5,6 @@ from functools import partial
 import pytest
 
 from judging.queue.lanes.idle import rest_lanes
-from tests.support.harness.levels import first_in_gate
 from tests.support.jobs.locks import no_deadlock
 from tests.support.jobs.soundness import assert_sound
 from tests.system.overlaps.calls import ACTIONS, ON_FLEETS, ON_POOLS, ON_RUNNERS, partners_of
@@ -45,6 +44,7 @@ def pair_of(site):
         yield partial(Pair, *site, threads)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.timeout(600)
 def test_the_known_overlaps_leave_what_an_order_leaves(pair_of):
     faults = []
@@ -69,7 +69,8 @@ def test_an_action_and_another_request_leave_what_an_order_leaves_wherever_one_i
     assert not faults, "\n".join(faults)
 
 
-@first_in_gate("actions", [["borrow"], ON_RUNNERS, ON_FLEETS, ON_POOLS], ids=["borrowing", "runners", "fleets", "pools"])
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("actions", [["borrow"], ON_RUNNERS, ON_FLEETS, ON_POOLS], ids=["borrowing", "runners", "fleets", "pools"])
 @pytest.mark.timeout(600)
 def test_an_action_that_says_that_nothing_was_changed_has_saved_nothing(site, actions):
     untrue = {name: found for name in actions if (found := untrue_refusals(*site, name))}

@@ -146,6 +146,7 @@ def test_homework_follows_its_runners_to_a_new_release_and_the_jury_can_go_back(
     assert (term.tally["versions moved"], term.tally["versions changed"], term.tally["verdicts of teams"]) == (1, 1, 4)
 
 
+@pytest.mark.exhaustive
 def test_every_invariant_holds_in_a_short_term(term):
     play_seed(term, seed=5, length=20)
 

@@ -5,8 +5,9 @@ import zipfile
 import pytest
 from django.contrib.auth.models import Group
 from django.core.management import CommandError, call_command
-from django.db import connection
+from django.db import connection, transaction
 
+from contests.upgrade import bridge
 from judging.files.blobs import blob_name
 from judging.models import ProblemVersion
 from tests.support.jobs.ledger import equal
@@ -32,6 +33,7 @@ def execute(statement):
         cursor.execute(statement)
 
 
+@pytest.mark.exhaustive
 def test_a_database_that_the_second_release_left_halfway_is_upgraded(fresh_schema):
     execute(HALFWAY)
 
@@ -41,6 +43,7 @@ def test_a_database_that_the_second_release_left_halfway_is_upgraded(fresh_schem
     equal()
 
 
+@pytest.mark.exhaustive
 def test_a_failure_at_the_last_step_changes_nothing(monkeypatch, capsys):
     def fail(*_, **__):
         raise OSError("the disk is full")
@@ -88,6 +91,7 @@ def test_what_cannot_be_upgraded_is_named(change, words):
         call_command("migrate", verbosity=0)
 
 
+@pytest.mark.exhaustive
 def test_the_choices_of_operators_are_kept_or_named(capsys):
     judge = Group.objects.get(name="judge").permissions
     judge.remove(judge.get(codename="rejudge_submission"))
@@ -103,13 +107,14 @@ def test_the_choices_of_operators_are_kept_or_named(capsys):
 
 
 @pytest.mark.parametrize(("source", "is_named"), [("open(argv[2])", False), ("open(argv[2]); open('log', 'w')", True)])
-def test_only_an_interactor_that_the_runner_would_misread_is_named(settings, tmp_path, capsys, source, is_named):
+def test_only_an_interactor_that_the_runner_would_misread_is_named(settings, tmp_path, source, is_named):
     settings.STORAGES = settings.STORAGES | {"default": settings.STORAGES["default"] | {"OPTIONS": {"location": tmp_path}}}
     stored = tmp_path / blob_name(ProblemVersion.objects.values_list("package__sha256", flat=True).get(problem__slug="final"))
     stored.parent.mkdir(parents=True)
     with zipfile.ZipFile(stored, "w") as package:
         package.writestr("interactor/guess.py", source)
 
-    call_command("migrate", verbosity=0)
+    with transaction.atomic():
+        notes = "\n".join(bridge.upgrade())
 
-    assert ("Check the interactor of final, version 1" in capsys.readouterr().out) is is_named
+    assert ("Check the interactor of final, version 1" in notes) is is_named

@@ -25,6 +25,7 @@ def owners():
     return dict(AccountOwner.objects.values_list("user__username", "organization__slug"))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("release", [FIRST, SECOND, THIRD], indirect=True)
 def test_the_teams_of_a_release_belong_to_their_first_contest_s_organizer(release):
     with restored(release.name) as name, using(name):
@@ -69,6 +70,7 @@ def store_accounts_of_every_origin():
     Registration.objects.create(user=by_code.user)
 
 
+@pytest.mark.exhaustive
 def test_having_added_an_account_later_does_not_make_an_organizer_its_owner():
     with restored(THIRD) as name, using(name):
         call_command("migrate", verbosity=0)

@@ -54,6 +54,7 @@ def test_unknown_migrations_of_other_apps_are_no_reason_to_refuse(database, app)
     assert list(check_migrations()) == []
 
 
+@pytest.mark.exhaustive
 def test_a_lock_that_a_backup_holds_is_named(database):
     with connection.cursor() as cursor:
         cursor.execute("SET lock_timeout = '100ms'")

@@ -12,6 +12,7 @@ from tests.support.servers.releases import THIRD, restored, using
 pytestmark = pytest.mark.django_db(transaction=True)
 
 
+@pytest.mark.exhaustive
 def test_roles_and_accounts_keep_the_permission_to_view_leases():
     with restored(THIRD) as name, using(name):
         old = Permission.objects.get(codename="view_delivery")

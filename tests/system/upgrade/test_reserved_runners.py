@@ -31,6 +31,7 @@ SELECT runner.id, contest.id FROM runner, contest
 """
 
 
+@pytest.mark.exhaustive
 def test_a_reserved_runner_and_its_contest_return_to_their_pools():
     with restored(THIRD) as name, using(name):
         with connection.cursor() as cursor:

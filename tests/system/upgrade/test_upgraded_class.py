@@ -20,12 +20,12 @@ from tests.support.pages.reading import elements, words
 from tests.support.problems.writing import Form
 from tests.support.scenes.contests import API, logged_in
 from tests.support.scenes.runs import connected
-from tests.support.servers.releases import FOURTH, FOURTH_BACKUP
+from tests.support.servers.releases import FOURTH, only
 
 pytestmark = [
     pytest.mark.django_db(transaction=True),
     pytest.mark.usefixtures("upgraded_site"),
-    pytest.mark.parametrize("release", [FOURTH, FOURTH_BACKUP], indirect=True),
+    only(FOURTH),
 ]
 
 

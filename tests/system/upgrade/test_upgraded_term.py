@@ -23,13 +23,13 @@ from tests.factories import logged_in
 from tests.support.jobs.fleets import Fleet
 from tests.support.pages.reading import texts, words
 from tests.support.problems.writing import Form
-from tests.support.servers.releases import FIFTH, FIFTH_BACKUP, schema, since
+from tests.support.servers.releases import FIFTH, only, schema, since
 
 pytestmark = [
     pytest.mark.django_db(transaction=True),
     pytest.mark.usefixtures("upgraded_site"),
 ]
-of_0_4 = pytest.mark.parametrize("release", [FIFTH, FIFTH_BACKUP], indirect=True)
+of_0_4 = only(FIFTH)
 since_0_4 = since(FIFTH)
 
 

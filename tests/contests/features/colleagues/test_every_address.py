@@ -73,6 +73,7 @@ def is_of_a_class(route: str) -> bool:
     return first == "contest" or model in OF_A_CLASS
 
 
+@pytest.mark.exhaustive
 def test_she_opens_all_of_her_class_and_nothing_of_the_site(scene, client):
     wrong, linked = {}, set()
     own = addresses(scene.ours) | {"search/": "/admin/search/?s=theirs"}

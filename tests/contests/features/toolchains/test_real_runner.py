@@ -52,6 +52,7 @@ def verdict(runner, toolchain, source):
     return runner.outcome(sent.job)
 
 
+@pytest.mark.exhaustive
 def test_a_runner_judges_with_a_toolchain_and_says_why_it_cannot_use_another(runner):
     right, misnamed = upload("3.99"), upload("3.98")
     start(runner)
