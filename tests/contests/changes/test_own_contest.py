@@ -148,6 +148,21 @@ def test_only_an_operator_of_the_secret_allows_it_in_a_dialog(lesson, hidden):
     assert not AllowedTwin.objects.exists()
 
 
+def test_a_tick_that_was_lost_with_a_mistake_is_asked_for_again(lesson, hidden, teacher):
+    part = lesson.activity.rounds
+    part.update(opens_at=hidden.closes_at, closes_at=hidden.closes_at + HOUR)
+    form = OpenForm(teacher, dialog(part.get(), "adjust"))
+    start = f"{database_now() + 20 * HOUR:%Y-%m-%dT%H:%M}"
+    assert not form.send(opens_at=start)
+
+    assert not form.send(opens_at="soon", allow_twins="on")
+    assert not form.send(opens_at=start)
+
+    assert "Allow it, so that" in form.form.get_text()
+    assert form.send(allow_twins="on")
+    assert AllowedTwin.objects.exists()
+
+
 def test_a_hidden_problem_is_red_an_hour_before_and_the_pupil_reads_why(lesson, hidden, teacher, clock):
     ravens = factories.logged_in(lesson.ravens.user)
     assert red_alerts() == []

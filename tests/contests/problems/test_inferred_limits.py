@@ -5,6 +5,8 @@ import pytest
 from contests.models import Assignment
 from contests.problems.contest_settings import time_limit
 from judging import queue
+from judging.models import VerificationItem
+from judging.verification.start import MOST_BESIDE
 from tests import factories
 from tests.support.harness.levels import first_in_gate
 from tests.support.jobs.queue import BROKEN
@@ -58,6 +60,16 @@ def test_a_warning_that_the_timed_solution_refutes_does_not_keep_the_limit_from_
     bench.work()
 
     assert limit() == 1
+
+
+def test_a_correct_solution_that_was_too_large_to_try_leaves_the_limit_to_the_jury(bench):
+    parts = {f"accepted/large/part{number}.c": IN_C for number in range(MOST_BESIDE + 2)}
+    bench.add(FAST | parts, settings="")
+
+    bench.work()
+
+    assert VerificationItem.objects.get(name="accepted/large").state == "skipped"
+    assert limit() is None
 
 
 @pytest.mark.exhaustive
