@@ -6,7 +6,7 @@ import hashlib
 import os
 import shutil
 import tempfile
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from datetime import datetime
 from pathlib import Path
@@ -138,16 +138,22 @@ def overwrite(name: str, content: File) -> None:
     sync_folder(path.parent)
 
 
-def remove_unless_referred_to(left: set[str]) -> None:
+def kept_files() -> QuerySet[StoredFile]:
+    """Return the rows whose content must be in the storage. garbage.py explains the others."""
+    return StoredFile.objects.exclude(name="")
+
+
+def remove_unless_referred_to(digests: Iterable[str]) -> None:
     """Remove the content with these digests, unless it has rows. Raises StorageUnavailable.
 
-    Each digest that is done is taken out of `left`. The caller must have committed the deletion of
-    the rows, or a crash here could leave a row without content.
+    The caller must have committed the deletion of the rows, or a crash here could leave a row
+    without content.
     """
+    left = set(digests)
     while left:
         with one_transaction():
             locked = _lock_to_remove(sorted(left)[:AT_ONCE])
-            rows = StoredFile.objects.filter(sha256__in=locked)
+            rows = kept_files().filter(sha256__in=locked)
             left -= set(rows.values_list("sha256", flat=True))
             until = monotonic() + LOCKED_SECONDS
             for sha256 in left.intersection(locked):

@@ -1,4 +1,10 @@
-"""Remove files without a reference, and unfinished drafts."""
+"""Remove files without a reference, and unfinished drafts.
+
+Content always has a row, because only a row leads a collection to it. And a row that can be
+attached always has its content. So a file's row is first replaced by a *reminder*, which is a row
+without a name and with an id that nobody knows. Then the content goes, and the reminder goes last.
+A reminder that a crash has left is collected like any other unattached file.
+"""
 
 import time
 from collections.abc import Sequence
@@ -11,12 +17,20 @@ from uuid import UUID
 from django.conf import settings
 from django.db.models import Exists, ForeignObjectRel, OuterRef, QuerySet
 
-from config.shared.database import Clock
+from config.shared.database import Clock, prepared_cursor
 from judging.files.blobs import AT_ONCE, remove_unless_referred_to
 from judging.files.presence import require_storage
 from judging.files.uploads import drafts_folder
 from judging.models import ImageBlob, StoredFile
 from judging.transactions import one_transaction
+
+_FORGET = "DELETE FROM judging_storedfile WHERE id = ANY (%s::uuid[])"
+_LEAVE_REMINDERS = f"""
+WITH forgotten AS ({_FORGET} RETURNING sha256, created_at)
+INSERT INTO judging_storedfile (id, sha256, created_at, size_bytes, name, mime_type)
+SELECT gen_random_uuid(), sha256, created_at, 0, '', '' FROM forgotten
+RETURNING id, sha256
+"""
 
 
 def collect_unattached(*, looking_back: timedelta | None = None) -> int:
@@ -52,21 +66,17 @@ def remove_unattached(*files: UUID) -> int:
 def _remove_some(files: Sequence[UUID]) -> int:
     # Otherwise the rows would go, and the content would stay in the site's storage for ever.
     require_storage()
-    with one_transaction():
+    with one_transaction(), prepared_cursor() as cursor:
         # A transaction that attaches a file locks it. So lock first, and check afterwards.
         free = StoredFile.objects.select_for_update(skip_locked=True).filter(id__in=files)
         locked = list(free.values_list("id", flat=True))
-        rows = list(_unreferred_to().filter(id__in=locked))
-        StoredFile.objects.filter(id__in=[row.id for row in rows]).delete()
-    left = {row.sha256 for row in rows}
-    try:
-        remove_unless_referred_to(left)
-    finally:
-        if left:
-            # The removal was cut short. Only a row leads the next collection to this content.
-            with one_transaction():
-                StoredFile.objects.bulk_create(row for row in rows if row.sha256 in left)
-    return len(rows)
+        unattached = list(_unreferred_to().filter(id__in=locked).values_list("id", flat=True))
+        cursor.execute(_LEAVE_REMINDERS, [unattached])
+        reminders = dict(cursor.fetchall())
+    remove_unless_referred_to(reminders.values())
+    with one_transaction(), prepared_cursor() as cursor:
+        cursor.execute(_FORGET, [list(reminders)])
+    return len(reminders)
 
 
 def _remove_old_drafts() -> None:

@@ -8,9 +8,9 @@ from django.core.management.base import BaseCommand, CommandError
 from django.db.models import Q
 
 from config.operations.backup.stored import give_to_site
-from judging.files.blobs import blob_name, has_content, local_path
+from judging.files.blobs import blob_name, has_content, kept_files, local_path
 from judging.files.presence import FOREIGN, adopt_storage, why_away
-from judging.models import Job, StoredFile
+from judging.models import Job
 from judging.rules.states import OPEN
 from judging.text import many
 
@@ -39,7 +39,7 @@ class Command(BaseCommand):
         self.stdout.write("This storage is now the site's. Upload the problems again whose packages it lacks.")
 
     def _say_what_is_lacking(self) -> None:
-        files = StoredFile.objects.order_by("sha256").distinct("sha256")
+        files = kept_files().order_by("sha256").distinct("sha256")
         lacking = [file.sha256 for file in files.iterator() if not has_content(file)]
         self.stdout.write(f"This storage lacks {len(lacking)} of the site's {many(files.count(), 'file')}.")
         for sha256 in lacking[:MOST_NAMED]:

@@ -18,12 +18,14 @@ from judging.files.blobs import blob_name, local_path
 
 ENTRY_BYTES = 512
 """A file's name and digest, in the ZIP's two headers and in the manifest."""
+# A row without a name only reminds of content that is being removed (judging/files/garbage.py).
+_DIGESTS = "SELECT DISTINCT sha256 FROM judging_storedfile WHERE name <> ''"
 _BLOB_SIZES = "SELECT max(size_bytes) FROM judging_storedfile GROUP BY sha256"
 
 
 def blobs(database: Session) -> dict[str, str]:
     """Return the name and the digest of all content that the database refers to."""
-    return {blob_name(sha256): sha256 for sha256 in column(database, "SELECT DISTINCT sha256 FROM judging_storedfile")}
+    return {blob_name(sha256): sha256 for sha256 in column(database, _DIGESTS)}
 
 
 def outputs(database: Session) -> Iterator[str]:

@@ -19,9 +19,8 @@ from config.operations.doctor.judging import finding_of
 from judging.alerts import disk_alerts
 from judging.capacity import Survey
 from judging.errors import Refusal
-from judging.files.blobs import blob_name, local_path, start_of
+from judging.files.blobs import blob_name, kept_files, local_path, start_of
 from judging.files.presence import MARKER, REMEDY, UNREADABLE, why_away
-from judging.models import StoredFile
 
 LOW_BYTES = 2 * 1024**3
 SAMPLE = 50
@@ -74,7 +73,7 @@ def _read_marker() -> Iterator[checks.CheckMessage]:
 
 def check_files() -> Iterator[checks.CheckMessage]:
     """Look for the oldest and the newest files, which reveals an incomplete copy. `backup` reads all files."""
-    rows = StoredFile.objects.order_by("created_at").values_list("sha256", flat=True)
+    rows = kept_files().order_by("created_at").values_list("sha256", flat=True)
     names = {blob_name(sha256) for sha256 in [*rows[:SAMPLE], *rows.reverse()[:SAMPLE]]}
     if missing := [name for name in names if not default_storage.exists(name)]:
         remedy = "Give every server the same storage (ASSIZE_DATA, or the bucket), or copy them from files/ of a backup."

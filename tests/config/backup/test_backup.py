@@ -14,6 +14,7 @@ from django.db import connection
 
 from config.operations.backup import history, postgres, restore, stored
 from config.operations.backup.archive import verified
+from config.operations.doctor.storage import check_files
 from contests.features.webhooks.sending import send_due
 from contests.features.webhooks.upkeep import alerts_of_webhooks
 from contests.models import Webhook
@@ -23,7 +24,7 @@ from judging.alerts.checks.queue import REAPER
 from judging.alerts.kinds import Alert
 from judging.capacity.survey import Survey
 from judging.files import presence, run_outputs, uploads
-from judging.files.blobs import blob_name, local_path, start_of
+from judging.files.blobs import blob_name, local_path, remove_unless_referred_to, start_of
 from judging.files.garbage import remove_unattached
 from judging.models import Job, StoredFile, Submission, ToolchainArchive
 from runners.models import Runner
@@ -111,6 +112,22 @@ def test_the_dump_keeps_the_value_of_a_sequence_that_was_used_once():
             database.execute("DROP SEQUENCE used_once")
 
     assert b"SELECT pg_catalog.setval('public.used_once', 1);" in dump
+
+
+def test_a_file_whose_removal_was_cut_short_is_not_missing(file, monkeypatch):
+    def die(digests):
+        remove_unless_referred_to(digests)
+        raise SystemExit
+
+    unused = factories.stored_file(b"unused")
+    monkeypatch.setattr("judging.files.garbage.remove_unless_referred_to", die)
+    with pytest.raises(SystemExit):
+        remove_unattached(unused.id)
+
+    run("backup", file)
+
+    assert unused.sha256.encode() not in file.read_bytes()
+    assert list(check_files()) == []
 
 
 @pytest.mark.exhaustive

@@ -4,7 +4,8 @@ import os
 import threading
 import time
 from datetime import timedelta
-from unittest.mock import Mock
+from unittest.mock import Mock, patch
+from uuid import uuid4
 
 import pytest
 from django.core.files.storage import FileSystemStorage
@@ -13,6 +14,7 @@ from django.db import connection
 from config.db_backend.call import unlimited
 from judging import files
 from judging.errors import ChecksumMismatch, FileRequired, PayloadTooLarge, StorageBusy, StorageUnavailable
+from judging.files.blobs import kept_files, remove_unless_referred_to
 from judging.files.presence import MARKER
 from judging.models import StoredFile
 from tests import factories
@@ -186,12 +188,34 @@ class TestCollecting:
         for content in (b"one", b"two", b"three"):
             keep(content)
         clock.forward(seconds=DAY + 60)
-        with monkeypatch.context() as patch:
-            patch.setattr("judging.files.blobs._lock_to_remove", Mock(side_effect=StorageBusy))
+        with monkeypatch.context() as busy:
+            busy.setattr("judging.files.blobs._lock_to_remove", Mock(side_effect=StorageBusy))
             with pytest.raises(StorageBusy):
                 files.collect_unattached()
 
         assert files.collect_unattached() == 3
+
+    @pytest.mark.parametrize("is_content_gone", [False, True])
+    def test_a_kill_leaves_nothing_to_attach_and_nothing_for_ever(self, storage, clock, is_content_gone):
+        def die(digests):
+            if is_content_gone:
+                remove_unless_referred_to(digests)
+            raise SystemExit
+
+        rows = [keep(b"one", uploaded_by=uuid4()), keep(b"sent again")]
+        with patch("judging.files.garbage.remove_unless_referred_to", die), pytest.raises(SystemExit):
+            files.remove_unattached(*(row.id for row in rows))
+
+        assert not StoredFile.objects.filter(id__in=[row.id for row in rows]).exists()
+        assert set(StoredFile.objects.values_list("name", "uploaded_by")) == {("", None)}
+        assert not kept_files().exists()
+
+        again = keep(b"sent again")
+        factories.submission(source=again)
+        clock.forward(seconds=DAY + 60)
+        files.collect_unattached()
+
+        assert (StoredFile.objects.get().id, blobs(storage)) == (again.id, [again.sha256])
 
     def test_a_blob_that_cannot_be_removed_is_said(self, storage, clock, monkeypatch):
         keep()
