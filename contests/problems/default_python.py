@@ -82,8 +82,7 @@ def with_default_python(props: str, *, prefers_pypy: bool) -> str:
 
 def give_default_python(evidence: Evidence) -> None:
     """Decide a problem's default, and give it to the waiting programs that were sent before that."""
-    for submission, props in waiting_with_other_python(evidence).items():
-        queue.amend(submission, props=props, reason="the problem's default Python has changed")
+    queue.amend(waiting_with_other_python(evidence), reason="the problem's default Python has changed")
 
 
 def waiting_with_other_python(evidence: Evidence) -> dict[UUID, str]:

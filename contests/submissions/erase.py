@@ -84,8 +84,8 @@ def erase_participant(
         _withdraw(authors, by=by, reason=reason)
         _erase_content(Submission.objects.filter(author__in=authors), [team.activity_id for team in teams], by=by)
         # A refused or repeated submission leaves files that nothing refers to.
-        for file in [*logos, *StoredFile.objects.filter(uploaded_by__in=authors).values_list("id", flat=True)]:
-            remove_unattached(file)
+        uploads = StoredFile.objects.filter(uploaded_by__in=authors).values_list("id", flat=True)
+        remove_unattached(*logos, *uploads)
         remove_exports()
     except (StorageBusy, StorageUnavailable) as error:
         words = f"The team is gone, but the storage failed and still has some of its files. `{settings.COMMAND} prune` deletes them"

@@ -11,9 +11,6 @@ from datetime import datetime
 from typing import Any
 from uuid import UUID
 
-from django.db import connection
-from django.db.backends.utils import CursorWrapper
-
 from config.shared.database import prepared_cursor
 from judging.ledger.records import NO_ROW, Record, row_digest, row_document, version_of
 from judging.rules.failures import failure_of
@@ -25,6 +22,12 @@ from judging.text import instant
 Documents = Sequence[object]
 
 WRITE = "SELECT * FROM judge_write(%s, %s, %s, %s, %s, %s, %s, %s, %s, %s, %s, %s, %s, %s, %s)"
+_WRITE_EACH = """
+SELECT written.* FROM jsonb_array_elements(%s::jsonb) a, LATERAL judge_write(
+    (a->>0)::uuid, (a->>1)::bigint, (a->>2)::bigint, decode(a->>3, 'hex'), (a->>4)::timestamptz,
+    (a->>5)::uuid, (a->>6)::integer, (a->>7)::timestamptz, (a->>8)::bigint, (a->>9)::uuid,
+    a->10, a->11, a->12, a->13, a->14) written
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,14 +105,14 @@ class Outcome:
     head: Head
     at: datetime
 
-    def values(self) -> list[Any]:
-        """Return the arguments of `judge_write`."""
+    def arguments(self) -> tuple[list[Any], list[Documents]]:
+        """Return the arguments of `judge_write`: first the plain ones, and then its documents."""
         records = _chain(self.thread, self.changes)
         last, head = records[-1], self.head
-        documents = ([_stored(record) for record in records], *_rows(records, self.changes))
+        documents = [[_stored(record) for record in records], *_rows(records, self.changes)]
         thread = [self.thread.id, self.thread.n, last.n, last.hash, self.at]
         offered = [head.job, head.priority, head.created_at, head.place, head.running]
-        return [*thread, *offered, *(json.dumps(document) for document in documents)]
+        return [*thread, *offered], documents
 
 
 def append(outcome: Outcome, *, also: Sequence[Statement] = ()) -> Route | None:
@@ -121,8 +124,9 @@ def append(outcome: Outcome, *, also: Sequence[Statement] = ()) -> Route | None:
     # PostgreSQL runs a writing CTE to its end, even if nothing reads from it.
     ctes = ", ".join(f"also_{place} AS ({one.sql})" for place, one in enumerate(also))
     values = [value for one in also for value in one.values]
-    with prepared_cursor() as cursor:
-        [route] = _run(cursor, f"WITH {ctes} {WRITE}" if ctes else WRITE, [*values, *outcome.values()])
+    plain, documents = outcome.arguments()
+    values += [*plain, *map(json.dumps, documents)]
+    [route] = _run(f"WITH {ctes} {WRITE}" if ctes else WRITE, values)
     return route
 
 
@@ -131,19 +135,22 @@ def append_all(outcomes: Sequence[Outcome]) -> list[Route]:
 
     Return the routes of newly claimable work.
     """
-    # This is not prepared, because its text and its parameters' types vary too much.
-    statement = " UNION ALL ".join([WRITE] * len(outcomes))
-    values = [value for outcome in outcomes for value in outcome.values()]
-    with connection.cursor() as cursor:
-        routes = _run(cursor, statement, values)
+    calls = [[*plain, *documents] for plain, documents in map(Outcome.arguments, outcomes)]
+    routes = _run(_WRITE_EACH, [json.dumps(calls, default=_as_text)])
     return [route for route in routes if route is not None]
 
 
-def _run(cursor: CursorWrapper, statement: str, values: Sequence[Any]) -> list[Route | None]:
-    cursor.execute(statement, values)
+def _as_text(value: bytes | UUID | datetime) -> str:
+    return value.hex() if isinstance(value, bytes) else str(value)
+
+
+def _run(statement: str, values: Sequence[Any]) -> list[Route | None]:
+    with prepared_cursor() as cursor:
+        cursor.execute(statement, values)
+        rows = cursor.fetchall()
     return [
         Route(kind, external, frozenset(pools), frozenset(failed or ())) if is_claimable else None
-        for is_claimable, kind, external, pools, failed in cursor.fetchall()
+        for is_claimable, kind, external, pools, failed in rows
     ]
 
 

@@ -20,7 +20,7 @@ What an operator can do to a job or a submission
   void.py          Stop counting one result.
   exclude.py       Stop counting a submission, or count it again.
   delete.py        Withdraw submissions.
-  in_batches.py    Lock many submissions for such a change, a batch in each transaction.
+  in_batches.py    Lock many submissions or jobs for such a change, a batch in each transaction.
 
 Folders
   channel/         The same life of a job, for runners on the WebSocket channel.

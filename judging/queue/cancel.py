@@ -1,5 +1,6 @@
 """Let an operator end an open job. Its runner can then no longer report."""
 
+from collections.abc import Collection
 from uuid import UUID
 
 from django.db.models import Exists, OuterRef
@@ -9,6 +10,7 @@ from judging.models import Job, RejudgingItem, RejudgingState, Submission
 from judging.models.carried import was_carried_over
 from judging.models.counting import counting_attempt
 from judging.notify import Judged, announce
+from judging.queue.in_batches import Batch, in_batches, open_jobs, write_batch
 from judging.queue.lock import LockedThread, lock_job
 from judging.queue.submit import open_job
 from judging.rules.states import OPEN, Priority, RecordType
@@ -37,6 +39,26 @@ def cancel(job: UUID, *, by: str, reason: str = "", note: str = "") -> UUID | No
         locked.write()
         announce(Judged(row.submission))
     return instead
+
+
+def cancel_all(jobs: Collection[UUID], *, by: str, reason: str) -> int:
+    """Cancel those of these jobs that `cancel` would not refuse, and return their number."""
+
+    def cancel_batch(batch: Batch) -> int:
+        threads = [locked.thread.id for locked in batch.values()]
+        replaced = Job.objects.filter(thread__in=threads, replaced_by__in=batch)
+        heirs = set(replaced.values_list("replaced_by", flat=True))
+        cancelled = 0
+        for locked, row in open_jobs(batch):
+            if row.waiting_outcome is None:
+                locked.move(row.id, RecordType.CANCELLED, actor=by, reason=storable(reason))
+                cancelled += 1
+                if row.id in heirs:
+                    _put_back(locked, row.id, by=by)
+        write_batch(batch)
+        return cancelled
+
+    return sum(in_batches(Job.objects.filter(id__in=jobs), cancel_batch))
 
 
 def _put_back(locked: LockedThread, job: UUID, *, by: str) -> UUID | None:

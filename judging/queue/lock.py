@@ -31,6 +31,8 @@ from judging.rules.limits import displaced_on_return, head_of
 from judging.rules.states import FINISHED, JobState, RecordType
 from judging.rules.transitions import apply
 
+OWN_THREAD = "submission:"
+"""The key of a thread that is for one submission alone begins with this."""
 _JOB = [column_of(name) for name in JobRow._fields]
 _THREAD = ["id", "organization", "lane_id", "n", "tail", "last_at", "head", "claimable"]
 _STATE = _JOB.index("state")

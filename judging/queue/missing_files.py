@@ -18,8 +18,8 @@ from config.shared.prepared import prepared
 from judging.errors import NotFound, StorageUnavailable
 from judging.files.blobs import is_whole, open_checked
 from judging.files.presence import open_for_runner, this_server, wait_if_away, why_away
-from judging.models import Job, Lane, LeaseToken, StoredFile, Submission, Thread
-from judging.queue.in_batches import Batch, in_batches
+from judging.models import Job, Lane, LeaseToken, StoredFile, Thread
+from judging.queue.in_batches import Batch, in_batches, write_batch
 from judging.queue.lanes.routing import announce_work_of
 from judging.queue.lock import lock_job
 from judging.rules.failures import LOST_FILE
@@ -116,26 +116,27 @@ def resume_found() -> None:
         files = StoredFile.objects.in_bulk([file for _, file in waiting])
     is_back = functools.cache(is_whole)
     jobs = [job for job, file in waiting if file not in files or is_back(files[file])]
-    submissions = Submission.objects.filter(jobs__in=jobs)
-    list(in_batches(submissions, functools.partial(_resume, jobs)))
+    list(in_batches(Job.objects.filter(id__in=jobs), _resume))
 
 
-def _resume(jobs: list[UUID], batch: Batch) -> None:
-    misses().filter(job__in=jobs, job__submission__in=batch).update(missed_at=None)
+def _resume(batch: Batch) -> None:
+    misses().filter(job__in=batch).update(missed_at=None)
     threads = [locked.thread for locked in batch.values()]
     # This makes the trigger compute the needs again (judging/sql/queue/keep_needs.sql).
     Thread.objects.filter(id__in=[thread.id for thread in threads]).update(head=F("head"))
-    announce_work_of(Lane.objects.filter(submissions__in=batch).distinct())
+    announce_work_of(Lane.objects.filter(id__in={thread.lane for thread in threads}))
 
 
 def give_up_missing(jobs: Iterable[UUID], *, by: str) -> int:
     """Fail those of these jobs that still wait for a file, and return their number."""
-    ended = 0
-    for job in jobs:
-        with one_transaction():
-            locked = lock_job(job)
-            if misses().filter(job=job).update(missed_at=None):
-                locked.move(job, RecordType.REQUEUED, actor=by, cause=Cause.FILE_LOST, reason=LOST_FILE)
-                locked.write()
-                ended += 1
-    return ended
+
+    def give_up(batch: Batch) -> int:
+        waiting = misses().filter(job__in=batch)
+        lost = set(waiting.values_list("job", flat=True))
+        waiting.update(missed_at=None)
+        for job in lost:
+            batch[job].move(job, RecordType.REQUEUED, actor=by, cause=Cause.FILE_LOST, reason=LOST_FILE)
+        write_batch(batch)
+        return len(lost)
+
+    return sum(in_batches(Job.objects.filter(id__in=jobs), give_up))

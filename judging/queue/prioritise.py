@@ -4,8 +4,8 @@ from collections.abc import Collection
 from uuid import UUID
 
 from judging.errors import JobStateWrong
-from judging.models import Job, Submission
-from judging.queue.in_batches import Batch, in_batches, write_batch
+from judging.models import Job
+from judging.queue.in_batches import Batch, in_batches, open_jobs, write_batch
 from judging.queue.lock import LockedThread, lock_job
 from judging.rules.job import JobRow
 from judging.rules.states import OPEN, Priority, RecordType
@@ -29,22 +29,15 @@ def prioritise(job: UUID, priority: Priority, *, by: str, reason: str) -> None:
 
 def prioritise_all(jobs: Collection[UUID], priority: Priority, *, by: str, reason: str) -> int:
     """Give the open ones among these jobs another priority, and return their number."""
-    wanted = set(jobs)
 
     def prioritise_batch(batch: Batch) -> int:
-        count = 0
-        for submission, locked in batch.items():
-            of_submission = [row for row in locked.jobs.values() if row.submission == submission]
-            for row in of_submission:
-                if row.id in wanted:
-                    _move(locked, row, priority, by=by, reason=reason)
-                    count += 1
+        found = list(open_jobs(batch))
+        for locked, row in found:
+            _move(locked, row, priority, by=by, reason=reason)
         write_batch(batch)
-        return count
+        return len(found)
 
-    open_jobs = Job.objects.filter(id__in=wanted, state__in=OPEN)
-    submissions = Submission.objects.filter(id__in=open_jobs.values("submission"))
-    return sum(in_batches(submissions, prioritise_batch))
+    return sum(in_batches(Job.objects.filter(id__in=jobs, state__in=OPEN), prioritise_batch))
 
 
 def _move(locked: LockedThread, row: JobRow, priority: Priority, *, by: str, reason: str) -> None:

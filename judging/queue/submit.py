@@ -26,7 +26,7 @@ from judging.ledger.records import canonical
 from judging.ledger.salts import new_salt
 from judging.models import Hold, Lane, Submission, SubmissionFile, Thread, Ticket
 from judging.models.present import present_version_id
-from judging.queue.lock import LockedThread, create_thread, lock_thread
+from judging.queue.lock import OWN_THREAD, LockedThread, create_thread, lock_thread
 from judging.queue.sending_limits import one_at_a_time, require_allowance
 from judging.rules.limits import holding_up, priority_of, superseded_by_new
 from judging.rules.states import OPEN, Priority, RecordType
@@ -43,7 +43,7 @@ Each may end the hold, and must not raise.
 
 _OPENING = """
 SELECT v.id, l.priority, l.hold, p.max_deliveries, p.timeout_seconds,
-    coalesce(%(place)s::bigint, judge_place(%(behind)s::bigint, %(author)s, %(rivals)s)), ({sent}), ({ticket})
+    judge_place(%(behind)s::bigint, %(author)s, %(rivals)s), ({sent}), ({ticket})
 FROM judging_lane l, judging_problemversion v JOIN judging_problem p ON p.id = v.problem_id
 WHERE l.id = %(lane)s AND v.id = %(version)s
 """
@@ -51,8 +51,9 @@ _OPENING_FIRST = _OPENING.format(sent=SUBMISSION.one("%(submission)s"), ticket=T
 _OPENING_AGAIN = _OPENING.format(sent="NULL", ticket="NULL")
 _OPENINGS_AGAIN = """
 SELECT v.id, l.priority, l.hold, p.max_deliveries, p.timeout_seconds,
-    judge_place(NULL, NULL, 0), NULL, NULL
-FROM unnest(%s::uuid[], %s::uuid[]) WITH ORDINALITY wanted (lane, version, position)
+    coalesce(wanted.place, judge_place(NULL, NULL, 0)), NULL, NULL
+FROM unnest(%s::uuid[], %s::uuid[], %s::bigint[])
+        WITH ORDINALITY wanted (lane, version, place, position)
     JOIN judging_lane l ON l.id = wanted.lane
     JOIN judging_problemversion v ON v.id = wanted.version
     JOIN judging_problem p ON p.id = v.problem_id
@@ -83,14 +84,13 @@ def open_job(
     actor: str,
     reason: str | None = None,
     priority: Priority | None = None,
-    place: int | None = None,
     rivals: int = 0,
     lets_pass: int = 0,
 ) -> None:
     """Open a job in a locked thread. It replaces the waiting attempts at the same submission.
 
-    `reason` and `priority` are an operator's, if any. `place` is the job's number in the queue, and
-    the next free one by default. `NewSubmission` explains `rivals` and `lets_pass`.
+    `reason` and `priority` are an operator's, if any. `NewSubmission` explains `rivals` and
+    `lets_pass`.
     """
     if attempt > submission.attempts:
         Submission.objects.filter(id=submission.id).update(attempts=attempt)
@@ -98,7 +98,7 @@ def open_job(
     replaced = superseded_by_new(locked.jobs.values(), submission=submission.id)
     for row in replaced:
         locked.move(row.id, RecordType.SUPERSEDED, actor=actor, by=str(job))
-    opening = _read_opening(locked, submission, version, attempt=attempt, place=place, rivals=rivals)
+    opening = _read_opening(locked, submission, version, attempt=attempt, rivals=rivals)
     add_job(
         locked,
         submission,
@@ -112,18 +112,27 @@ def open_job(
     )
 
 
-def next_attempts(submissions: Sequence[Submission]) -> list[Opening]:
+def next_attempts(submissions: Sequence[Submission], *, places: Sequence[int] = ()) -> list[Opening]:
     """Count a further attempt for each of these locked submissions, and read what its job needs.
 
-    The jobs get the next places of the queue, in this order. The caller must `add_job` for each.
+    Without `places`, the jobs get the next ones of the queue, in this order. The caller must
+    `add_job` for each.
     """
     ids = [submission.id for submission in submissions]
     Submission.objects.filter(id__in=ids).update(attempts=F("attempts") + 1)
     lanes = [submission.lane_id for submission in submissions]
-    versions = dict(Lane.objects.filter(id__in=lanes).values_list("id", present_version_id()))
+    versions = versions_of_lanes(submissions)
     with prepared_cursor() as cursor:
-        cursor.execute(_OPENINGS_AGAIN, [lanes, [versions[lane] for lane in lanes]])
+        cursor.execute(_OPENINGS_AGAIN, [lanes, [versions[lane] for lane in lanes], list(places)])
         return [Opening(*row) for row in cursor.fetchall()]
+
+
+def versions_of_lanes(submissions: Sequence[Submission]) -> dict[UUID, UUID]:
+    """Return the present version of each lane of these submissions."""
+    if not submissions:
+        return {}
+    lanes = Lane.objects.filter(id__in={submission.lane_id for submission in submissions})
+    return dict(lanes.values_list("id", present_version_id()))
 
 
 def add_job(
@@ -172,17 +181,15 @@ def _read_opening(
     version: UUID,
     *,
     attempt: int,
-    place: int | None,
     rivals: int,
 ) -> Opening:
-    """Read the facts for a new job of a locked thread. Without a `place`, take the next one."""
+    """Read the facts for a new job of a locked thread. It gets the next place."""
     open_places = [row.place for row in locked.jobs.values() if row.state in OPEN]
     values: dict[str, Any] = {
         "submission": submission.id,
         "lane": submission.lane_id,
         "author": submission.author,
         "version": version,
-        "place": place,
         "behind": max(open_places, default=None),
         "rivals": rivals,
     }
@@ -380,7 +387,7 @@ def _known(new: NewSubmission) -> Receipt | None:
 
 def _locked_thread(new: NewSubmission) -> LockedThread:
     """Lock the submission's thread, and create the thread if it is new."""
-    key = new.thread_key or f"submission:{new.id}"
+    key = new.thread_key or f"{OWN_THREAD}{new.id}"
     fresh = Thread(organization=new.organization, key=key, lane_id=new.lane)
     if new.thread_key is None:
         return create_thread(fresh)

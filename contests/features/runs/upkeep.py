@@ -10,7 +10,7 @@ from config.shared.database import Clock
 from contests.features.runs.limits import LIMITS
 from judging import queue
 from judging.models import Job, Lane, Submission
-from judging.queue.background.batches import each_safely, ended
+from judging.queue.background.batches import cancel_safely
 from judging.rules.states import JobState
 from judging.transactions import one_read
 from runners.agent.running import RUN_TYPE
@@ -43,7 +43,7 @@ def cancel_waiting() -> bool:
     waiting = Job.objects.filter(lane__problem_type=RUN_TYPE, thread__claimable=True, state=JobState.QUEUED)
     with one_read():
         jobs = list(waiting.filter(is_old | is_paused | Q(lane__runs_of=None)).values_list("id", flat=True))
-    return each_safely(jobs, lambda job: ended(job, by="system", reason=NOT_TAKEN), of="runs") > 0
+    return cancel_safely(jobs, by="system", reason=NOT_TAKEN, of="runs") > 0
 
 
 def prune_runs(*, most: int | None = None) -> int:

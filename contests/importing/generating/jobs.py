@@ -11,7 +11,8 @@ from judging import queue
 from judging.errors import Refusal
 from judging.files.failure_texts import failure_text
 from judging.models import Job, Lane, ProblemVersion, Result, present_version
-from judging.queue.background.batches import each_safely, ended
+from judging.queue.background.batches import each_safely
+from judging.queue.cancel import cancel_all
 from judging.queue.submit import NewSubmission, submit_within
 from judging.rules.states import OPEN, JobState, Priority
 from judging.transactions import one_read, one_transaction
@@ -147,6 +148,6 @@ def _failure(job: Job | None, result: Result | None) -> str:
 
 def _cancel(run: GeneratorRun) -> bool:
     """The job first: if the process dies in between, the next sweep finds the run again."""
-    ended(run.job, by=SYSTEM, reason=NOT_WANTED)
+    cancel_all([run.job], by=SYSTEM, reason=NOT_WANTED)
     with one_transaction():
         return end_run(run, GeneratorState.CANCELLED)

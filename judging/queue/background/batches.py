@@ -1,13 +1,16 @@
 """Apply an action to many items, so that one failing item does not stop the others."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
+from functools import partial
+from itertools import batched
 from uuid import UUID
 
 import structlog
 
-from judging.errors import JobStateWrong, NotFound, Refusal, StorageBusy, StorageUnavailable
+from judging.errors import Refusal, StorageBusy, StorageUnavailable
 from judging.periodic.step_runs import note_failure
-from judging.queue.cancel import cancel
+from judging.queue.cancel import cancel_all
+from judging.queue.in_batches import BATCH_SIZE
 
 log = structlog.get_logger()
 
@@ -47,10 +50,21 @@ def _safely[T](item: T, act: Callable[[T], bool], of: str) -> bool:
     return False
 
 
-def ended(job: UUID, *, by: str, reason: str) -> bool:
-    """Cancel a job. Return False if it had ended already."""
-    try:
-        cancel(job, by=by, reason=reason)
-    except JobStateWrong, NotFound:
-        return False
-    return True
+def batches_safely[T](items: Sequence[T], act: Callable[[Sequence[T]], int], *, of: str) -> int:
+    """Apply `act` to a batch of items at a time, and return the sum of its results.
+
+    If a batch fails, its items are tried one by one, so that a faulty one does not stop the others.
+    """
+    done = 0
+    for some in batched(items, BATCH_SIZE, strict=False):
+        try:
+            done += act(some)
+        except Exception:
+            log.warning("batch_failed", of=of, exc_info=True)
+            done += each_safely(some, lambda item: act([item]) == 1, of=of)
+    return done
+
+
+def cancel_safely(jobs: Sequence[UUID], *, by: str, reason: str, of: str) -> int:
+    """Cancel the jobs that have not ended meanwhile, and return their number."""
+    return batches_safely(jobs, partial(cancel_all, by=by, reason=reason), of=of)

@@ -5,11 +5,14 @@ its lane is held, or if the jury rejudges. The new attempt keeps the old one's p
 in the queue and its part in a rejudging.
 """
 
+from collections.abc import Mapping, Sequence
 from functools import partial
+from itertools import chain
 from uuid import UUID
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
+from config.shared.updates import update_each
 from judging.models import (
     ItemState,
     Job,
@@ -23,13 +26,12 @@ from judging.models import (
 from judging.models.carried import HAS_LIMIT, HAS_TESTS, IS_REJUDGED
 from judging.models.facts import versions_without_tests
 from judging.models.present import HAS_TIME_LIMIT, lanes_without_tests, present_version_id
-from judging.queue.background.batches import each_safely
-from judging.queue.lock import LockedThread, lock_job
-from judging.queue.submit import open_job
-from judging.rules.job import JobRow
+from judging.queue.background.batches import batches_safely
+from judging.queue.in_batches import Batch, in_batches, open_jobs, write_batch
+from judging.queue.submit import add_job, next_attempts
 from judging.rules.limits import head_of, superseded_by_new
-from judging.rules.states import JobState, Priority
-from judging.transactions import one_read, one_transaction
+from judging.rules.states import JobState, Priority, RecordType
+from judging.transactions import one_read
 from runners.keys import new_id
 
 CHUNK = 500
@@ -44,7 +46,7 @@ def carry_over(most: int = CHUNK) -> int:
         rejudged = _are_rejudged(most)
     replaced = 0
     for reason, jobs in ((HAS_TESTS, with_tests), (HAS_LIMIT, with_limit), (IS_REJUDGED, rejudged)):
-        replaced += each_safely(jobs, partial(_replace, reason=reason), of="carry_over")
+        replaced += batches_safely(jobs, partial(_replace, reason=reason), of="carry_over")
     return replaced
 
 
@@ -89,7 +91,7 @@ def carry_over_lane(lane: UUID, *, reason: str) -> None:
     """Give the present version to the jobs that wait in one lane."""
     with one_read():
         jobs = list(at_replaced_version().filter(lane=lane).values_list("id", flat=True))
-    each_safely(jobs, partial(_replace, reason=reason), of="carry_over")
+    batches_safely(jobs, partial(_replace, reason=reason), of="carry_over")
 
 
 def at_replaced_version() -> QuerySet[Job]:
@@ -100,45 +102,68 @@ def at_replaced_version() -> QuerySet[Job]:
     return waiting.order_by("place", "id")
 
 
-def _replace(job: UUID, *, reason: str) -> bool:
-    with one_transaction():
-        locked = lock_job(job)
-        row = locked.jobs[job]
+def _replace(jobs: Sequence[UUID], *, reason: str) -> int:
+    chosen = Job.objects.filter(id__in=jobs).order_by("place", "id")
+    return sum(in_batches(chosen, partial(_replace_batch, reason=reason)))
+
+
+def _replace_batch(jobs: Batch, *, reason: str) -> int:
+    submissions = {}
+    for locked, row in open_jobs(jobs):
         waiting = superseded_by_new(locked.jobs.values(), submission=row.submission)
         # The new attempt replaces all waiting attempts at the submission. So do nothing if an
         # earlier one comes first, because that one is judged or carried over itself. Later attempts
         # must be replaced now, or they would wait behind this job for ever.
         up_to_it = [attempt for attempt in waiting if attempt.place <= row.place]
-        # Another sweep or an operator may also have ended the job before the lock.
-        if head_of(up_to_it).job != job:
-            return False
-        replace_waiting(locked, waiting, reason=reason)
-        locked.write()
-    return True
+        if head_of(up_to_it).job == row.id:
+            submissions[row.submission] = locked
+    replace_waiting(submissions, reason=reason)
+    write_batch(jobs)
+    return len(submissions)
 
 
-def replace_waiting(locked: LockedThread, waiting: list[JobRow], *, reason: str) -> None:
-    """Replace a submission's waiting attempts by a single new one, at the first one's place in the queue."""
-    row = waiting[0]
-    submission = Submission.objects.get(id=row.submission)
-    heir = new_id()
-    open_job(
-        locked,
-        submission,
-        job=heir,
-        attempt=submission.attempts + 1,
-        urgent=row.urgent,
-        actor="system",
-        reason=reason,
-        priority=Priority(row.priority),
-        place=row.place,
-    )
-    # A submission's first verdict must not depend on whether a rejudging is applied or discarded.
-    # So the new attempt belongs to a rejudging, or is on hold, only if all replaced ones were.
-    items = RejudgingItem.objects.filter(job__in=[each.id for each in waiting])
-    is_held = dict(items.values_list("job", "aside"))
-    outside = [each for each in waiting if each.id not in is_held]
-    free = [each for each in waiting if not is_held.get(each.id)]
-    continued = (outside or free or waiting)[-1]
-    items.exclude(job=continued.id).update(state=ItemState.SKIPPED, note=QUEUED, job=None)
-    items.filter(job=continued.id).update(job=heir)
+def replace_waiting(batch: Batch, *, reason: str) -> None:
+    """Replace each submission's waiting attempts by a single new one, at the first one's place in the queue."""
+    if not batch:
+        return
+    rows = Submission.objects.in_bulk(batch)
+    submissions = [rows[submission] for submission in batch]
+    waiting = [superseded_by_new(batch[one].jobs.values(), submission=one) for one in batch]
+    openings = next_attempts(submissions, places=[first.place for first, *_ in waiting])
+    replaced = {}
+    for submission, attempts, opening in zip(submissions, waiting, openings, strict=True):
+        locked, heir = batch[submission.id], new_id()
+        replaced[heir] = [attempt.id for attempt in attempts]
+        first = locked.jobs[attempts[0].id]
+        for attempt in attempts:
+            locked.move(attempt.id, RecordType.SUPERSEDED, actor="system", by=str(heir))
+        add_job(
+            locked,
+            submission,
+            opening,
+            job=heir,
+            attempt=submission.attempts + 1,
+            urgent=first.urgent,
+            actor="system",
+            reason=reason,
+            priority=Priority(first.priority),
+        )
+    _pass_items_on(replaced)
+
+
+def _pass_items_on(replaced: Mapping[UUID, list[UUID]]) -> None:
+    """Give each new job the part in a rejudging that the jobs which it replaces had."""
+    found = RejudgingItem.objects.filter(job__in=chain(*replaced.values()))
+    items = {item.job: item for item in found}
+    for heir, jobs in replaced.items():
+        own = [items[job] for job in jobs if job in items]
+        # A submission's first verdict must not depend on whether a rejudging is applied or discarded.
+        # So the new attempt belongs to a rejudging, or is on hold, only if all replaced ones were.
+        free = [item for item in own if not item.aside]
+        continued = (free or own)[-1] if len(own) == len(jobs) else None
+        for item in own:
+            if item is continued:
+                item.job = heir
+            else:
+                item.state, item.note, item.job = ItemState.SKIPPED, QUEUED, None
+    update_each(list(items.values()), ["state", "note", "job"])

@@ -6,28 +6,25 @@ thread's lock. So each item is opened exactly once, even if workers overlap or c
 
 from collections.abc import Sequence
 from functools import partial
-from itertools import batched
 from uuid import UUID
 
-import structlog
 from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery
 
 from config.shared.updates import update_each
 from judging.models import ItemState, Job, Rejudging, RejudgingItem, RejudgingState, Submission
 from judging.models.carried import IS_REJUDGED
 from judging.models.counting import Counting
-from judging.models.present import lanes_without_tests, present_version
-from judging.queue.background.batches import each_safely, ended, some_of
+from judging.models.present import lanes_without_tests
+from judging.queue.background.batches import batches_safely, cancel_safely, some_of
 from judging.queue.background.carry_over import QUEUED, replace_waiting
-from judging.queue.in_batches import BATCH_SIZE, Batch, in_batches, write_batch
+from judging.queue.in_batches import Batch, in_batches, write_batch
 from judging.queue.lock import LockedThread
-from judging.queue.submit import Opening, add_job, next_attempts
+from judging.queue.submit import Opening, add_job, next_attempts, versions_of_lanes
 from judging.rules.limits import superseded_by_new
 from judging.rules.states import OPEN, JobState, Priority
 from judging.transactions import one_read, one_transaction
 from runners.keys import new_id
 
-log = structlog.get_logger()
 CHUNK = 200
 WITHDRAWN = "the submission was withdrawn"
 
@@ -49,7 +46,7 @@ def _step(batch: Rejudging, most: int) -> int:
 def _open_some(batch: Rejudging, most: int) -> int:
     with one_read():
         ready = list(_ready(batch).values_list("id", flat=True)[:most])
-    opened = sum(map(_open_safely, batched(ready, BATCH_SIZE, strict=False)))
+    opened = batches_safely(ready, _open, of="rejudging")
     # Results on hold can be applied as soon as the last verdict comes, which may be before our next run.
     if not ready or batch.aside:
         _close_if_whole(batch)
@@ -80,15 +77,6 @@ def _ready(batch: Rejudging) -> QuerySet[RejudgingItem]:
     return waiting.filter(~Exists(ending)).order_by("id")
 
 
-def _open_safely(items: Sequence[int]) -> int:
-    """Open these items together. If that fails, one faulty item must not stop the others."""
-    try:
-        return _open(items)
-    except Exception:
-        log.warning("batch_failed", of="rejudging", exc_info=True)
-        return each_safely(items, lambda item: _open([item]) == 1, of="rejudging")
-
-
 def _open(items: Sequence[int]) -> int:
     """Open the items' attempts, or skip an item with a note. Return how many this call did."""
     waiting = RejudgingItem.objects.filter(id__in=items, state=ItemState.WAITING)
@@ -108,6 +96,7 @@ def _open_batch(waiting: QuerySet[RejudgingItem], threads: Batch) -> int:
     for row in rows:
         row.note = _reason_to_skip(threads[row.submission_id], row.submission)
         row.state = ItemState.SKIPPED if row.note else ItemState.OPENED
+    _bring_up_to_date([row.submission for row in rows if row.note == QUEUED], threads)
     opened = [row for row in rows if not row.note]
     openings = next_attempts([row.submission for row in opened])
     for row, opening in zip(opened, openings, strict=True):
@@ -119,22 +108,24 @@ def _open_batch(waiting: QuerySet[RejudgingItem], threads: Batch) -> int:
 
 
 def _reason_to_skip(locked: LockedThread, submission: Submission) -> str:
-    """Return why a submission needs no attempt of the rejudging, or "" if it needs one.
-
-    If a job waits already, this makes sure that it has the present version.
-    """
+    """Return why a submission needs no attempt of the rejudging, or "" if it needs one."""
     if submission.deleted_at is not None:
         return WITHDRAWN
-    waiting = superseded_by_new(locked.jobs.values(), submission=submission.id)
-    if not waiting:
-        return ""
-    # A waiting job stays outside the rejudging, so that Discard and Undo cannot remove its verdict.
-    # That verdict counts only if the job is the last attempt, so otherwise it is replaced.
-    last, present = waiting[-1], present_version(submission.lane)
-    assert present is not None
-    if last.version != present.id or last.attempt < submission.attempts:
-        replace_waiting(locked, waiting, reason=IS_REJUDGED)
-    return QUEUED
+    return QUEUED if superseded_by_new(locked.jobs.values(), submission=submission.id) else ""
+
+
+def _bring_up_to_date(submissions: Sequence[Submission], threads: Batch) -> None:
+    """Make sure that the jobs which already wait for these submissions have the present version."""
+    present = versions_of_lanes(submissions)
+    outdated = {}
+    for submission in submissions:
+        locked = threads[submission.id]
+        # A waiting job stays outside the rejudging, so that Discard and Undo cannot remove its verdict.
+        # That verdict counts only if the job is the last attempt, so otherwise it is replaced.
+        last = superseded_by_new(locked.jobs.values(), submission=submission.id)[-1]
+        if last.version != present[submission.lane_id] or last.attempt < submission.attempts:
+            outdated[submission.id] = locked
+    replace_waiting(outdated, reason=IS_REJUDGED)
 
 
 def _add_attempt(locked: LockedThread, row: RejudgingItem, opening: Opening) -> UUID:
@@ -185,9 +176,9 @@ def _end_some(batch: Rejudging, most: int) -> int:
     states = OPEN if batch.aside else {JobState.QUEUED}
     with one_read():
         opened = batch.items.filter(job__isnull=False).values("job")
-        jobs = list(Job.objects.filter(id__in=opened, state__in=states)[:most])
+        jobs = list(Job.objects.filter(id__in=opened, state__in=states).values_list("id", flat=True)[:most])
     by, reason = batch.settled_by or batch.by, "the rejudging was cancelled"
-    each_safely([job.id for job in jobs], lambda job: ended(job, by=by, reason=reason), of="rejudging")
+    cancel_safely(jobs, by=by, reason=reason, of="rejudging")
     if not jobs:
         with one_transaction():
             Rejudging.objects.filter(id=batch.id, state=RejudgingState.CANCELLING).update(state=RejudgingState.CANCELLED)

@@ -21,7 +21,8 @@ from judging.models import (
     VerificationItem,
     VerificationState,
 )
-from judging.queue.background.batches import each_safely, ended, some_of
+from judging.queue.background.batches import cancel_safely, each_safely, some_of
+from judging.queue.cancel import cancel_all
 from judging.queue.public_reasons import public_reason
 from judging.queue.submit import NewSubmission, SourceFile, submit_within
 from judging.rules.states import OPEN, JobState
@@ -99,7 +100,7 @@ def _skip_unfit(batch: Verification) -> int:
 def _skip(item: VerificationItem) -> bool:
     """Cancel an item's job. The next step finds the job ended, and gives the item its reason."""
     assert item.job is not None
-    return ended(item.job, by=item.verification.by, reason=no_runner_has(item.language))
+    return cancel_all([item.job], by=item.verification.by, reason=no_runner_has(item.language)) == 1
 
 
 def _judged(batch: Verification) -> QuerySet[VerificationItem, int]:
@@ -330,7 +331,7 @@ def _end_some(batch: Verification, most: int) -> int:
     with one_read():
         jobs = list(Job.objects.filter(lane=batch.lane_id, state__in=OPEN).values_list("id", flat=True)[:most])
     by, reason = batch.settled_by or batch.by, f"the verification was cancelled: {batch.reason}"
-    each_safely(jobs, lambda job: ended(job, by=by, reason=reason), of="verification")
+    cancel_safely(jobs, by=by, reason=reason, of="verification")
     with one_read():
         judged = list(_judged(batch)[:most])
     compared = each_safely(judged, compare, of="verification")

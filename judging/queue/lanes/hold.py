@@ -1,15 +1,17 @@
 """Set or end the hold on a lane, which keeps teams' jobs there from every runner."""
 
 import hashlib
+from collections.abc import Mapping
 from uuid import UUID
 
-from django.db.models import F
+from django.db.models import Exists, F, OuterRef
 
+from config.shared.updates import update_each
 from judging.models import Hold, Job, Lane, Submission, Thread, present_version
 from judging.models.carried import WAS_HELD
 from judging.queue.background.carry_over import at_replaced_version, carry_over_lane
+from judging.queue.in_batches import Batch, in_batches, write_batch
 from judging.queue.lanes.routing import announce_work_of
-from judging.queue.lock import lock_thread
 from judging.rules.states import RecordType
 from judging.transactions import one_transaction
 
@@ -39,20 +41,20 @@ def end_hold(lane: Lane, *, version: UUID, may_wait: bool) -> None:
         announce_work_of(Lane.objects.filter(id=lane.id))
 
 
-def amend(submission: UUID, *, props: str, reason: str) -> None:
-    """Replace the `props` of a held submission, unless a runner has had it already."""
-    live = Submission.objects.filter(id=submission, deleted_at=None)
-    with one_transaction():
-        thread = live.values_list("thread", flat=True).first()
-        if thread is None:
-            return
-        locked = lock_thread(thread)
-        salt = live.exclude(props=props).values_list("salt", flat=True).first()
-        if salt is None or Job.objects.filter(submission=submission, fence__gt=0).exists():
-            return
-        digest = hashlib.sha256(f"{salt}{props}".encode()).hexdigest()
-        locked.record_for_submission(submission, RecordType.AMENDED, actor="system", props=digest, reason=reason)
-        locked.write()
-        live.update(props=props)
-        # This lets a trigger work out again what the thread's next job needs of a runner.
-        Thread.objects.filter(id=thread).update(head=F("head"))
+def amend(props: Mapping[UUID, str], *, reason: str) -> None:
+    """Replace the `props` of these held submissions, except for those that a runner has had already."""
+    was_leased = Exists(Job.objects.filter(submission=OuterRef("id"), fence__gt=0))
+    unseen = Submission.objects.filter(~was_leased, deleted_at=None)
+
+    def amend_batch(batch: Batch) -> None:
+        rows = [row for row in unseen.filter(id__in=batch) if row.props != props[row.id]]
+        for row in rows:
+            row.props = props[row.id]
+            digest = hashlib.sha256(f"{row.salt}{row.props}".encode()).hexdigest()
+            batch[row.id].record_for_submission(row.id, RecordType.AMENDED, actor="system", props=digest, reason=reason)
+        write_batch(batch)
+        update_each(rows, ["props"])
+        # This lets a trigger work out again what each thread's next job needs of a runner.
+        Thread.objects.filter(id__in=[row.thread_id for row in rows]).update(head=F("head"))
+
+    list(in_batches(unseen.filter(id__in=props), amend_batch))

@@ -178,7 +178,7 @@ def test_a_runner_without_pypy_does_not_get_an_amended_program(bench, cup):
     bench.add(SOLUTION)
     by_api(cup)
     sent = Submission.objects.get(author__isnull=False)
-    queue.amend(sent.id, props='{"language":"pypy3"}', reason="a test")
+    queue.amend({sent.id: '{"language":"pypy3"}'}, reason="a test")
 
     assert Thread.objects.get(id=sent.thread_id).head_needs["language"] == "pypy3"
     with pytest.raises(DatabaseError, match="stays as it is"), transaction.atomic():
@@ -190,7 +190,7 @@ def test_a_program_that_a_runner_has_had_is_not_amended(bench, cup):
     bench.add(SOLUTION)
     by_api(cup)
     bench.work()
-    queue.amend(Submission.objects.get(author__isnull=False).id, props='{"language":"c"}', reason="a test")
+    queue.amend({Submission.objects.get(author__isnull=False).id: '{"language":"c"}'}, reason="a test")
 
     assert last_language() == "python3"
 
