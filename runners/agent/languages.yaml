@@ -367,7 +367,8 @@ go:
   landmarks: [pkg/tool]
   parts: [pkg, src, go.env, VERSION]
   # Without the mode, a package that is not `main` would leave a library.
-  compile: go build -buildmode=exe -trimpath -o main {source}
+  # Tables for a debugger would only slow the linker.
+  compile: go build -buildmode=exe -trimpath -ldflags=-w -o main {source}
   keep: main
   run: ./{program}
   environ: {GOMEMLIMIT: "{memory}B", CGO_ENABLED: "0", GOTOOLCHAIN: local, GOPROXY: "off"}
@@ -395,7 +396,8 @@ rust:
   extensions: [.rs]
   version: rustc --version
   landmarks: [lib/rustlib]
-  compile: rustc --edition={standard} -C opt-level=2 --crate-name main --crate-type bin -o main {source}
+  # Each test gets a copy of the program, and nine tenths of it would be the library's tables for a debugger.
+  compile: rustc --edition={standard} -C opt-level=2 -C strip=debuginfo --crate-name main --crate-type bin -o main {source}
   keep: main
   run: ./{program}
   entry: [main.rs]
