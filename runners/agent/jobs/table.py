@@ -95,11 +95,14 @@ class JobKinds:
             job.began()
         try:
             report = kind.do(job, executor)
+            executor.check_mounted()
         except Damaged:
-            # The cache has mended itself by now.
+            # The cache has mended itself by now, or does when the entry is next taken.
+            executor.mounted.clear()
             job.attachments.clear()
             executor.repeat.allow()
             report = kind.do(job, executor)
+            executor.check_mounted()
         executor.rule_out_machine()
         return report
 

@@ -218,8 +218,11 @@ class Compilers:
     def _try(self, known: Known, language: Language, cancelled: Cancelled) -> None:
         began = time.monotonic()
         name = f"{language.id} of {known.found.place}"
+        tools = replace(self._tools, installations=Installations((known.present,)))
         try:
-            Executor(replace(self._tools, installations=Installations((known.present,))), cancelled).prove(language)
+            Executor(tools, cancelled).prove(language)
+            # Then the first job in the language need not wait for it.
+            tools.compiler.start_archive(language, cancelled)
         except OutOfRoom:
             # It is not broken. Each of its jobs goes to a larger runner by itself.
             log.warning("%s cannot be tried in this little memory", name)

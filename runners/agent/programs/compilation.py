@@ -18,6 +18,7 @@ from runners.agent.rules.hidden_code import OwnCode
 from runners.agent.rules.installations import Installation, Installations
 from runners.agent.rules.judgement import RunLimits
 from runners.agent.rules.languages import SCRIPT, SEARCHED, Language, memory_sizes
+from runners.agent.rules.mounts import Mount
 from runners.agent.sandbox import Box, Cancelled, Command, Ended, Limits, Outcome
 from runners.agent.sandbox.artefacts import BadArtefact
 from runners.agent.sandbox.memfd import Blob, holding
@@ -87,6 +88,9 @@ class Program:
 
     installation: Installation | None = None
     """Set if it was not built with the installation that its job uses for the language."""
+
+    start_archive: Mount | None = None
+    """Set for a submission that Java runs, if the runner could make one."""
 
     def started(self, installations: Installations, limits: Limits, *arguments: str) -> ProgramCommand:
         """Return the command that runs it."""

@@ -6,6 +6,7 @@ Neither can change a verdict. Only successes are kept, and what fails with a pre
 import contextlib
 import functools
 import hashlib
+import logging
 import re
 from collections import Counter
 from dataclasses import dataclass, field, replace
@@ -18,13 +19,16 @@ from runners.agent.programs.cache import Cache
 from runners.agent.programs.compilation import Built, Source, build, compiler_command, run_compiler
 from runners.agent.programs.disk import is_full
 from runners.agent.programs.manifest import Damaged
-from runners.agent.programs.precompiled import NAME, Precompiler, precompilers_for
+from runners.agent.programs.precompiled import NAME, Maker, Precompiler, precompilers_for
 from runners.agent.programs.sealed_files import SealedFiles
+from runners.agent.programs.start_archive import PLACE, START_ARCHIVE, runtime_as_compiler
 from runners.agent.rules.installations import Installation, Installations
 from runners.agent.rules.languages import NEWER_GCC, Language, Recipe
+from runners.agent.rules.mounts import Mount
 from runners.agent.sandbox import Box, Cancelled, room
 from runners.agent.sandbox.memfd import Blob, holding
 
+log = logging.getLogger(__name__)
 INSTALLED = (
     "/etc/ld.so.cache",
     "/usr/include",
@@ -47,6 +51,9 @@ room.CACHES.append(IN_MEMORY.empty)
 
 Missed = Counter[tuple[Installation, str, Precompiler]]
 """About how many submissions lacked each precompiled file, by the installation, the language's id and the file's precompiler."""
+
+UNMADE: set[Path] = set()
+"""The entries of start archives that could not be made. Each try would delay a job."""
 
 
 class NotCompiled(InfrastructureFailure):
@@ -134,15 +141,38 @@ class Compiler:
 
     def precompile(self, language: Language, precompiler: Precompiler, cancelled: Cancelled) -> None:
         """Have a precompiled file in the cache. Raises InfrastructureFailure, Interrupted, OSError."""
-        with self.cache.entry(self._entry(language, precompiler), lambda folder: self._make(language, precompiler, folder, cancelled)):
+        make = functools.partial(self._make, language, precompiler, cancelled)
+        with self.cache.entry(self._entry(language, precompiler), make):
             self.missed.pop((self.installations.of(language), language.id, precompiler), None)
 
-    def _make(self, language: Language, precompiler: Precompiler, folder: Path, cancelled: Cancelled) -> None:
-        name, sample = f"main{language.extensions[0]}", Blob.of(precompiler.sample.encode())
+    def start_archive(self, language: Language, cancelled: Cancelled) -> Mount | None:
+        """Return the archive that the language's programs start from, or None if it has none. Raises Interrupted.
+
+        A missing one is made now, so that a program's time does not depend on when it was sent.
+        """
+        runtime = runtime_as_compiler(language)
+        if runtime is None:
+            return None
+        name = self._entry(runtime, START_ARCHIVE)
+        if self.cache.root / name in UNMADE:
+            return None
+        make = functools.partial(self._make, runtime, START_ARCHIVE, cancelled)
+        try:
+            with self.cache.entry(name, make) as folder:
+                # Programs run as another user.
+                (folder / NAME).chmod(0o644)
+                return Mount.of(folder / NAME, PLACE)
+        except (InfrastructureFailure, OSError) as error:
+            log.info("%s starts without an archive of its classes: %s", language.id, error)
+            UNMADE.add(self.cache.root / name)
+            return None
+
+    def _make(self, language: Language, maker: Maker, cancelled: Cancelled, folder: Path) -> None:
+        name, sample = f"main{language.extensions[0]}", Blob.of(maker.sample.encode())
         with holding(sample):
             source = Source(name, {name: sample})
             usual = compiler_command(self.installations, language, source)
-            command = replace(usual, argv=precompiler.making(usual.argv), keep=NAME)
+            command = replace(usual, argv=maker.making(usual.argv), keep=NAME)
             built = run_compiler(self.box, command, replace(language, keep=NAME, jar=False), source, cancelled)
         if built.program is None:
             raise InfrastructureFailure(built.log[:500])
@@ -160,8 +190,10 @@ class Compiler:
         except (Damaged, OSError):
             return None
 
-    def _entry(self, language: Language, precompiler: Precompiler) -> str:
-        return f"precompiled-{self._key(language, precompiler.sample)}"
+    def _entry(self, language: Language, maker: Maker) -> str:
+        # The tool can be a script that stays the same when the compiler behind it is patched.
+        version = self.installations.of(language).compiler
+        return f"precompiled-{self._key(language, maker.sample, version)}"
 
     def _key(self, language: Language, *inputs: object) -> str:
         """Return a digest of the inputs, and of all else that the compiler's result follows from."""

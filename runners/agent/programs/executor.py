@@ -22,15 +22,18 @@ from runners.agent.programs import trial_program
 from runners.agent.programs.compilation import Built, Program, ProgramCommand, Source
 from runners.agent.programs.compiler import NotCompiled
 from runners.agent.programs.libraries import prove_library
+from runners.agent.programs.manifest import Manifest
 from runners.agent.programs.plain_commands import plain_command
 from runners.agent.programs.ran import Ran, interactor_first
 from runners.agent.programs.repeat import Repeat
 from runners.agent.programs.sources import build_submission
+from runners.agent.programs.start_archive import starting_from
 from runners.agent.programs.stopwatch import Stopwatch
 from runners.agent.programs.tools import Tools
 from runners.agent.rules import jury_code
 from runners.agent.rules.judgement import RunLimits, Submission
 from runners.agent.rules.languages import Language, Recipe
+from runners.agent.rules.mounts import Mount
 from runners.agent.sandbox import Box, Cancelled, Ended, Limits
 from runners.agent.sandbox.memfd import Blob, holding
 
@@ -61,6 +64,9 @@ class Executor:
     used: set[str] = field(default_factory=set)
     entries: set[str] = field(default_factory=set)
     """The job's languages, and its entries of the cache. Any of them may cause a failure."""
+
+    mounted: list[Manifest] = field(default_factory=list)
+    """The entries that the job's programs read from the disk. Damage to one could fail a test."""
 
     suspects: set[str] = field(default_factory=set)
     """The languages that `rule_out_machine` will try."""
@@ -94,12 +100,28 @@ class Executor:
         return build_submission(partial(self._build, language), language, submission, limits)
 
     def _build(self, language: Language, source: Source) -> Built:
+        archive = self._start_archive(language)
         built = self.tools.compiler.build_once(language, source, self.must_stop, anew=self.is_timed)
         if built.is_doubtful and self.repeat.take():
             built = self.tools.compiler.build_once(language, source, self.must_stop)
         if built.program is None:
             self.prove(language)
-        return built
+            return built
+        return replace(built, program=replace(built.program, start_archive=archive))
+
+    def _start_archive(self, language: Language) -> Mount | None:
+        began = time.monotonic()
+        with self.aside.running():
+            archive = self.tools.compiler.start_archive(language, self.cancelled)
+        self.deadline += time.monotonic() - began
+        if archive:
+            self.mounted.append(Manifest(Path(archive.source).parent))
+        return archive
+
+    def check_mounted(self) -> None:
+        """Raise Damaged if such an entry has changed since the job took it."""
+        for manifest in self.mounted:
+            manifest.check()
 
     def jury_program(self, recipe: Recipe) -> Program:
         """Return a program that must compile, from the cache if it was made before.
@@ -152,7 +174,10 @@ class Executor:
     def command(self, program: Program, limits: RunLimits, *arguments: str) -> ProgramCommand:
         """Return the command that starts a team's program."""
         allowed = self.shorten(replace(_in_sandbox(limits), are_promised=True))
-        return program.started(self.tools.installations, allowed, *arguments)
+        command = program.started(self.tools.installations, allowed, *arguments)
+        if program.start_archive:
+            return starting_from(program.start_archive, command, heap=allowed.memory_bytes)
+        return command
 
     def plain_command(self, argv: tuple[str, ...], limits: RunLimits) -> ProgramCommand:
         """Return a command that a judge has written, which may start a team's program."""

@@ -4,6 +4,7 @@ Times are the same for all: an assignment that wants to give a slow language mor
 `overrideLimits`.
 """
 
+import itertools
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
@@ -74,6 +75,16 @@ class Language:
         """The programs that must be on the machine."""
         words = dict.fromkeys((self.compile[0], self.run[0]))
         return tuple(word for word in words if not word.startswith("./"))
+
+    @property
+    def run_options(self) -> tuple[str, ...]:
+        """The words of `run` between the runtime and the program."""
+
+        def is_option(word: str) -> bool:
+            names_program = word in {"-cp", "-classpath", "-jar"} or re.search("{(program|main)}", word)
+            return not names_program
+
+        return tuple(itertools.takewhile(is_option, self.run[1:]))
 
     def is_called(self, name: str) -> bool:
         """Return True if this is one of its own names; its family's is not."""

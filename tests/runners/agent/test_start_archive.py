@@ -1,0 +1,147 @@
+"""Java's programs start from an archive that the runner has made. It changes no output, and no program can change it."""
+
+import contextlib
+import shutil
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from runners.agent.machine.compilers import Compilers
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.compilation import Source
+from runners.agent.programs.compiler import Compiler
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.precompiled import NAME
+from runners.agent.programs.start_archive import PLACE, START_ARCHIVE
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.installations import Installations
+from runners.agent.rules.judgement import RunLimits
+from runners.agent.rules.language_table import find_language
+from runners.agent.rules.mounts import Mount
+from runners.agent.sandbox.memfd import Blob
+from tests.runners.agent.jobs import number_problem
+from tests.support.harness import needs
+from tests.support.runner.judging import Ran, never
+
+pytestmark = pytest.mark.sandbox
+
+JAVA = find_language("java")
+ECHO = "public class Main { public static void main(String[] a) { System.out.println(new java.util.Scanner(System.in).next()); } }"
+CURIOUS = """public class Main { public static void main(String[] a) {
+    java.io.File archive = new java.io.File("%s");
+    System.out.println(java.util.Arrays.toString(new java.io.File(".").list()));
+    System.out.println(archive.setWritable(true) || archive.setLastModified(1) || archive.canWrite());
+    try { Class.forName("main"); } catch (ClassNotFoundException e) { System.out.println("no sample"); }
+    System.err.print(System.getProperty("java.vm.info"));
+} }"""
+
+
+@pytest.fixture
+def executor(sandbox, installations, tmp_path):
+    needs.languages("java")
+    only_java = Installations((installations.of(JAVA),))
+    return Executor(Tools(sandbox, only_java, Cache(tmp_path / "cache").open()), never)
+
+
+@pytest.fixture
+def making(monkeypatch):
+    """A shell script stands in for Java's work. The list has an item for each time that it ran."""
+
+    def instead(script):
+        times = []
+
+        def command(argv):
+            times.append(argv)
+            return ("/bin/sh", "-c", script)
+
+        monkeypatch.setattr(START_ARCHIVE, "making", command)
+        return times
+
+    return instead
+
+
+def run(executor, program, *, memory=256 << 20):
+    command = executor.command(program, RunLimits(10_000, memory, 1 << 20))
+    return Ran(executor.tools.sandbox.run(command, never))
+
+
+@pytest.mark.each_user
+def test_a_program_prints_the_same_with_a_fit_an_unfit_and_no_archive(executor, tmp_path):
+    compiler = executor.tools.compiler
+    archive = compiler.start_archive(JAVA, never)
+    with contextlib.closing(Blob.of((CURIOUS % PLACE).encode())) as text:
+        plain = compiler.build(JAVA, Source("Main.java", {"Main.java": text}), never).program
+    whole = Path(archive.source).read_bytes()
+    unfit = {"empty": b"", "cut": whole[: len(whole) // 2], "foreign": whole.replace(b"OpenJDK", b"OpenJDL", 1)}
+    expected = "[main.jar]\nfalse\nno sample\n"
+
+    with contextlib.closing(plain):
+        assert run(executor, plain).text == expected
+        fit = replace(plain, start_archive=archive)
+        with_archive = run(executor, fit)
+        assert (with_archive.text, with_archive.errors) == (expected, "mixed mode, sharing")
+        assert run(executor, fit, memory=2 << 20).text == expected
+        for name, content in unfit.items():
+            (tmp_path / name).write_bytes(content)
+            (tmp_path / name).chmod(0o644)
+            ran = run(executor, replace(plain, start_archive=Mount.of(tmp_path / name, PLACE)))
+            assert (ran.text, ran.errors) == (expected, "mixed mode")
+
+
+def test_the_first_job_has_the_archive_and_begins_anew_if_that_is_damaged(jobs, making, monkeypatch):
+    times = making(f"echo classes > {NAME}")
+    commands, command = [], Executor.command
+
+    def noted(*arguments):
+        commands.append(command(*arguments))
+        return commands[-1]
+
+    def damage_once():
+        if commands and len(times) == 1:
+            Path(commands[0].mounts[-1].source).write_text("damaged\n")
+
+    monkeypatch.setattr(Executor, "command", noted)
+
+    assert jobs.verdict(number_problem(time_s=10), ECHO, "java", pause=damage_once) == "Accepted"
+    assert [one.mounts[-1].target for one in commands] == [str(PLACE)] * 6
+    assert len(times) == 2
+
+
+def test_it_is_made_once_and_again_after_a_patch(executor, making):
+    times = making(f"echo classes > {NAME}")
+    tools = executor.tools
+    (installation,) = tools.installations.offered
+    first, second = (tools.compiler.start_archive(JAVA, never) for _ in range(2))
+    assert (first, len(times)) == (second, 1)
+
+    tools.installations.offered = (replace(installation, compiler="javac 25.0.99"),)
+    assert tools.compiler.start_archive(JAVA, never) != first
+
+    shutil.rmtree(tools.cache.root)
+    assert Path(tools.compiler.start_archive(JAVA, never).source).read_text() == "classes\n"
+
+
+def test_a_java_that_cannot_make_one_is_asked_once_and_judges_without(jobs, making):
+    times = making("exit 1")
+
+    assert [jobs.verdict(number_problem(time_s=10), ECHO, "java") for _ in range(2)] == ["Accepted"] * 2
+    assert len(times) == 1
+
+
+def test_an_idle_runner_makes_it_after_the_trial_of_the_language(executor, making, monkeypatch):
+    times = making(f"echo classes > {NAME}")
+    monkeypatch.setattr(Executor, "prove", lambda *_: None)
+
+    assert Compilers(executor.tools).try_next_untried(never)
+    assert len(times) == 1
+
+
+def test_only_programs_that_java_runs_have_one(sandbox, installations, tmp_path, making):
+    making(f"echo classes > {NAME}")
+    compiler = Compiler(sandbox, installations, Cache(tmp_path).open())
+    languages = installations.languages.values()
+
+    having = {language.id for language in languages if compiler.start_archive(language, never)}
+
+    assert having == {"java", "kotlin"} & installations.languages.keys()
