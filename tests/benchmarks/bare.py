@@ -36,8 +36,11 @@ class Bare:
             with subprocess.Popen([interactor, test], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as other:
                 self._call(argv, stdin=other.stdout, stdout=other.stdin)
         else:
+            # A judge must read the output. Node.js loads a fifth less of itself if that goes nowhere.
             with test.open() as given:
-                self._call(argv, stdin=given, stdout=subprocess.DEVNULL)
+                self._call(argv, stdin=given, stdout=subprocess.PIPE)
 
     def _call(self, argv: Sequence[str], **streams) -> None:
-        subprocess.run(argv, cwd=self.folder, env=environ(self.language, MEMORY) | {"HOME": str(self.folder)}, check=True, **streams)
+        variables = environ(self.installations.of(self.language), self.language, MEMORY)
+        variables["HOME"] = str(self.folder)
+        subprocess.run(argv, cwd=self.folder, env=variables, check=True, **streams)

@@ -16,6 +16,7 @@ from tests.benchmarks.caches import caches
 from tests.benchmarks.claims import claims
 from tests.benchmarks.events import events
 from tests.benchmarks.fallback import fallback
+from tests.benchmarks.fresh_runner import fresh_runner
 from tests.benchmarks.holding import retagging, senders
 from tests.benchmarks.idle import idle
 from tests.benchmarks.imports import imports
@@ -49,9 +50,10 @@ class Scenario:
 
 SCENARIOS = {
     "judging": Scenario("usual submissions, against the same compiler and runs with no sandbox", judging, needs_database=False),
-    "rarer-judging": Scenario("Java, a checker, a dialogue and a large input, against the same", rarer_judging, needs_database=False),
+    "rarer-judging": Scenario("a checker, a dialogue and a large input, against the same", rarer_judging, needs_database=False),
     "short-tests": Scenario("the processor time of a short test, against a bare run", short_tests, needs_database=False),
     "compiling": Scenario("compilers with their precompiled files, against without", compiling, needs_database=False),
+    "fresh-runner": Scenario("a new runner's first verdict, and how long preparing a language delays others", fresh_runner),
     "own-judges": Scenario("a function against a Python submission, and an image against bare Podman", own_judges),
     "runs": Scenario("from Run to the output, alone and for a whole class, against compiling and running bare", runs),
     "typing": Scenario("the processor time of a class in an exam whose pupils type all the time, against without typing", typing_class),

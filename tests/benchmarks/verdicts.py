@@ -2,7 +2,6 @@
 
 import contextlib
 import os
-import shutil
 import statistics
 import tempfile
 import time
@@ -35,6 +34,7 @@ from tests.benchmarks.workloads import RARER_WORKLOADS, SORT, TIME_LIMIT_S, WORK
 MIX = "C++, the mix of real solutions"
 MOST_OF_DMOJ_IN_THE_MIX = 0.45
 """Compiling and bare runs alone take 0.31."""
+NEAR_BARE = 1.1
 
 
 class TimedBox:
@@ -99,17 +99,31 @@ def judging(_address: str, size: Size) -> Iterator[Figure]:
     """Judge the usual submissions, and weigh those in C++ into one figure."""
     mix = []
     for work, times in _measured(WORKLOADS, size):
-        yield times.figure("judging", work.name, "ours", "bare", work.most)
-        if theirs := times.spread("dmoj"):
-            yield _compared(f"{work.name}, against DMOJ's judge", times.spread("ours"), theirs, most=1)
+        yield from _figures_of(work, times)
         if work.share:
             mix.append((work.share, times))
     if mix:
         yield from _mix_figures(mix)
 
 
+def _figures_of(work: Workload, times: Times) -> Iterator[Figure]:
+    """Compare with bare and with DMOJ's judge. A language has its target in one of the two."""
+    theirs = times.spread("dmoj")
+    # An installed judge without a time cannot run the language.
+    is_out_of_reach = bool(dmoj.find_dmoj())
+    if theirs:
+        is_out_of_reach = ratio(times.spread("bare"), theirs) > work.most_of_dmoj
+    most_of_bare, most_of_dmoj = work.most, work.most_of_dmoj
+    if work.may_be_near_bare and is_out_of_reach:
+        most_of_bare, most_of_dmoj = NEAR_BARE, None
+    yield times.figure("judging", work.name, "ours", "bare", most_of_bare)
+    if theirs:
+        case = f"{work.name}, against DMOJ's judge"
+        yield _compared(case, times.spread("ours"), theirs, most=most_of_dmoj)
+
+
 def rarer_judging(_address: str, size: Size) -> Iterator[Figure]:
-    """Judge Java, and problems with a checker, a dialogue or a large input."""
+    """Judge problems with a checker, a dialogue or a large input."""
     for work, times in _measured(RARER_WORKLOADS, size):
         yield times.figure("rarer-judging", work.name, "ours", "bare", work.most)
 
@@ -163,8 +177,8 @@ def judged(executor: Executor, work: Workload, folder: Path, size: Size) -> Time
     )
     package = KINDS[TYPE].read(_package(work, folder / "package", size), ())
     _precompile(executor, bare.language, work.source)
-    job = Job(executor.tools, work, package.root, bare.name)
-    job.prepare()
+    executor.tools.compiler.start_archive(bare.language, bool)
+    Job(executor.tools, work, package.root, bare.name).prepare()
     interactor = None
     if package.metadata.interactive:
         bare.compile(work.validator)
@@ -173,19 +187,20 @@ def judged(executor: Executor, work: Workload, folder: Path, size: Size) -> Time
     if work.dmoj_checker and (program := dmoj.find_dmoj()):
         starting_peer = dmoj.started(program, executor.tools.installations, work, package.cases, folder / "dmoj")
     with starting_peer as peer:
-        for _ in range({SMALL: 1, FULL: 5}.get(size, 3)):
-            shutil.rmtree(executor.tools.cache.root / "submissions", ignore_errors=True)
+        for number in range({SMALL: 1, FULL: 5}.get(size, 3)):
+            changed = work.in_round(number)
+            job = Job(executor.tools, changed, package.root, bare.name)
             with times.of("ours"):
                 job.judge()
             times.split("ours")
             with times.of("bare"):
                 with times.of("bare compiling"):
-                    bare.compile(work.source)
+                    bare.compile(changed.source)
                 for case in package.cases:
                     bare.run(case.input, interactor)
             if peer:
                 with times.of("dmoj"):
-                    peer.judge()
+                    peer.judge(changed.source)
     return times
 
 

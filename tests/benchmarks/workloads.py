@@ -2,7 +2,8 @@
 
 import random
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from typing import Self
 
 Tests = Iterator[tuple[str, str]]
 """Inputs with their answers."""
@@ -18,7 +19,22 @@ int main(int argc, char **argv) {
     %s
 }
 """
+NODE = """const numbers = require("fs").readFileSync(0, "utf8").trim().split(/\\s+/).map(Number).slice(1);
+console.log(numbers.sort((a, b) => a - b).join(" "));
+"""
 SORT = {
+    "c": """#include <stdio.h>
+#include <stdlib.h>
+int a[100000];
+int compare(const void *x, const void *y) { return *(int *) x - *(int *) y; }
+int main(void) {
+    int n;
+    scanf("%d", &n);
+    for (int i = 0; i < n; i++) scanf("%d", a + i);
+    qsort(a, n, sizeof *a, compare);
+    for (int i = 0; i < n; i++) printf("%d ", a[i]);
+}
+""",
     "cpp": CPP % "int n; cin >> n; vector<int> a(n); for (int &x : a) cin >> x; sort(begin(a), end(a)); for (int x : a) cout << x << ' ';",
     "python": "input()\nprint(*sorted(map(int, input().split())))\n",
     "java": """import java.io.*;
@@ -34,6 +50,22 @@ public class Main {
         for (int x : a) out.append(x).append(' ');
         System.out.println(out);
     }
+}
+""",
+    "kotlin": """fun main() {
+    readln()
+    println(readln().split(" ").map { it.toInt() }.sorted().joinToString(" "))
+}
+""",
+    "javascript": NODE,
+    "typescript": NODE,
+    "rust": """use std::io::{self, BufWriter, Write};
+fn main() {
+    let text = io::read_to_string(io::stdin()).unwrap();
+    let mut a: Vec<i32> = text.split_whitespace().skip(1).map(|x| x.parse().unwrap()).collect();
+    a.sort();
+    let mut out = BufWriter::new(io::stdout());
+    for x in a { write!(out, "{x} ").unwrap(); }
 }
 """,
     "go": """package main
@@ -87,6 +119,14 @@ class Workload:
     dmoj_checker: str = ""
     """The checker of DMOJ's judge that compares in the same way. Without one, that judge is not measured."""
 
+    most_of_dmoj: float = 1
+    may_be_near_bare: bool = False
+    """True if being near the bare time is enough where DMOJ's judge cannot run it, or where bare misses `most_of_dmoj` too."""
+
+    def in_round(self, number: int) -> Self:
+        """Return it with a source that no compiler has seen. Go would not link again for a comment, but does for moved lines."""
+        return replace(self, source="\n" * number + self.source)
+
 
 def _numbers(count: int, seed: int) -> tuple[str, list[int]]:
     numbers = random.Random(seed).choices(range(10**9), k=count)
@@ -122,17 +162,32 @@ def _many_large(divisor: int) -> Tests:
         yield f"{number}\n" * count, f"{number * count}\n"
 
 
+def _language(name: str, language: str, family: str) -> Workload:
+    """Return the row of a language: the same short program in 40 tests."""
+    work = Workload(name, language, SORT[family], _sorting, dmoj_checker="standard")
+    if language == "java":
+        return replace(work, most_of_dmoj=0.4)
+    return replace(work, most_of_dmoj=0.5, may_be_near_bare=True)
+
+
 WORKLOADS = (
+    _language("C", "c", "c"),
     Workload("C++, bits/stdc++.h first", "cpp", SORT["cpp"], _sorting, most=0.5, share=24, dmoj_checker="standard"),
     Workload("C++, a pragma first", "cpp", SORT_AFTER_PRAGMA, _sorting, most=1.05, share=3, dmoj_checker="standard"),
     Workload("C++, iostream, vector, algorithm", "cpp", SORT_WITH_IOSTREAM, _sorting, most=0.8, share=39, dmoj_checker="standard"),
     Workload("C++, cstdio, algorithm, vector", "cpp", SORT_WITH_STDIO, _sorting, share=35, dmoj_checker="standard"),
-    Workload("Python", "python3", SORT["python"], _sorting, most=1.3, dmoj_checker="standard"),
+    _language("Python", "python3", "python"),
+    _language("PyPy", "pypy3", "python"),
+    _language("Java", "java", "java"),
+    _language("Kotlin", "kotlin", "kotlin"),
+    _language("JavaScript", "javascript", "javascript"),
+    _language("TypeScript", "typescript", "typescript"),
+    _language("Go", "go", "go"),
+    _language("Rust", "rust", "rust"),
     Workload("C++, 2,000,000 floats", "cpp", ROOTS, _roots, "validator_flags: float_tolerance 1e-6", most=0.9, dmoj_checker="floats"),
     Workload("C++, 200 MB of tests", "cpp", SUM, _many_large, dmoj_checker="standard"),
 )
 RARER_WORKLOADS = (
-    Workload("Java, sorting in 40 tests", "java", SORT["java"], _sorting),
     Workload("C++, sorting with a checker", "cpp", SORT["cpp"], _sorting, "validation: custom", CHECKER),
     Workload("C++, a dialogue of 100,000 rounds", "cpp", DOUBLE, _rounds, "validation: custom interactive", INTERACTOR),
     Workload("C++, an input of 100 MB", "cpp", SUM, _large),
