@@ -39,7 +39,7 @@ Two that store the same content write the same bytes.
 """
 LOCK_TO_REMOVE = "SELECT pg_advisory_xact_lock(%s::bigint)"
 _LOCK_IF_FREE = "SELECT key FROM unnest(%s::bigint[]) key WHERE pg_try_advisory_xact_lock(key)"
-AT_ONCE = 100
+AT_ONCE = 200
 """This many files are removed in one transaction."""
 LOCKED_SECONDS = 0.02
 """A slow storage gets fewer at once, because a submission with the same content would wait."""

@@ -16,7 +16,7 @@ from judging.transactions import one_read, one_transaction
 
 Batch = Mapping[UUID, LockedThread]
 """The ids of submissions or jobs, each with its locked thread. Several can have the same thread."""
-BATCH_SIZE = 100
+BATCH_SIZE = 200
 """The runners of these submissions wait for the batch, so it must be short."""
 SHARED_BATCH_SIZE = 5
 """New submissions wait for a thread that they share with earlier ones."""

@@ -62,26 +62,29 @@ def erase_content(submissions: QuerySet[Submission], *, by: str, proving: Collec
 
 
 def _erase_content(batch: Batch, *, by: str, proving: Collection[str]) -> list[UUID]:
-    results = Result.objects.filter(submission__in=batch)
+    results = Result.objects.filter(submission__in=batch).order_by("job")
+    results = results.only("submission", "job", "salt", "metrics", *DOCUMENTS)
     blanked: dict[UUID, list[str]] = {submission: [] for submission in batch}
-    for submission, job in results.filter(salt="").order_by("job").values_list("submission", "job"):
-        if str(job) not in proving:
-            blanked[submission].append(str(job))
+    changed = []
+    for result in results:
+        if result.salt:
+            documents = public_documents(result.documents, result.salt, result.metrics)
+            result.salt = result.metrics = ""
+        elif str(result.job_id) in proving:
+            continue
+        else:
+            documents = BLANK_DOCUMENTS
+            blanked[result.submission_id].append(str(result.job_id))
+        for name, document in zip(DOCUMENTS, documents, strict=True):
+            setattr(result, name, document)
+        changed.append(result)
     for submission, locked in batch.items():
         locked.record_for_submission(submission, RecordType.ERASED, actor=by, whole=False, blanked=blanked[submission])
     write_batch(batch)
 
-    blanked_jobs = [UUID(job) for jobs in blanked.values() for job in jobs]
-    results.filter(job__in=blanked_jobs).update(**dict(zip(DOCUMENTS, BLANK_DOCUMENTS, strict=True)))
-    salted = list(results.exclude(salt=""))
-    for result in salted:
-        public = public_documents(result.documents, result.salt, result.metrics)
-        for name, document in zip(DOCUMENTS, public, strict=True):
-            setattr(result, name, document)
-        result.salt = result.metrics = ""
-    update_each(salted, [*DOCUMENTS, "salt", "metrics"])
+    update_each(changed, [*DOCUMENTS, "salt", "metrics"])
     Submission.objects.filter(id__in=batch).update(props="", salt="")
-    LeaseToken.objects.filter(job__submission__in=batch).update(runs=None)
+    LeaseToken.objects.filter(job__submission__in=batch, runs__isnull=False).update(runs=None)
     return _delete_files(list(batch))
 
 
@@ -129,9 +132,10 @@ def _delete_files(submissions: list[UUID]) -> list[UUID]:
     """
     sources = SubmissionFile.objects.filter(submission__in=submissions)
     attachments = Attachment.objects.filter(delivery__job__submission__in=submissions)
-    files = [*sources.values_list("file", flat=True), *attachments.values_list("file", flat=True)]
+    attached = list(attachments.values_list("file", flat=True))
+    files = [*sources.values_list("file", flat=True), *attached]
     sources.delete()
-    attachments.delete()
+    Attachment.objects.filter(file__in=attached).delete()
     Ticket.objects.filter(submission__in=submissions).delete()
     outcomes = Outcome.objects.filter(job__in=Job.objects.filter(submission__in=submissions).values("id"))
     # Remove each output before its row, because nothing else leads to it.

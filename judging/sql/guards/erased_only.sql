@@ -8,19 +8,16 @@ CREATE OR REPLACE FUNCTION judge_erased_only() RETURNS trigger LANGUAGE plpgsql 
 DECLARE
     submission uuid := to_jsonb(OLD)->>TG_ARGV[1];
 BEGIN
+    PERFORM FROM judging_submission s JOIN judging_ledgerrecord r ON r.job = s.id AND r.thread = s.thread_id
+        WHERE s.id = submission AND r.type = 'erased' AND (s.deleted_at IS NOT NULL OR s.author IS NULL);
     -- The one other change: `amend` replaces the props of a submission that no runner has had.
-    IF TG_OP = 'UPDATE' AND TG_TABLE_NAME = 'judging_submission' THEN
+    IF NOT FOUND AND TG_OP = 'UPDATE' AND TG_TABLE_NAME = 'judging_submission' THEN
         PERFORM FROM judging_ledgerrecord r
             WHERE r.job = submission AND r.thread = OLD.thread_id AND r.type = 'amended'
                 AND r.data->>'props' = encode(sha256(convert_to(OLD.salt || NEW.props, 'UTF8')), 'hex')
                 AND NEW.salt = OLD.salt
                 AND NOT EXISTS (SELECT FROM judging_job j WHERE j.submission_id = submission AND j.fence > 0);
-        IF FOUND THEN
-            RETURN NEW;
-        END IF;
     END IF;
-    PERFORM FROM judging_submission s JOIN judging_ledgerrecord r ON r.job = s.id AND r.thread = s.thread_id
-        WHERE s.id = submission AND r.type = 'erased' AND (s.deleted_at IS NOT NULL OR s.author IS NULL);
     IF NOT FOUND THEN
         RAISE EXCEPTION 'a % stays as it is: % is refused', TG_ARGV[0], TG_OP USING ERRCODE = 'AZ002';
     END IF;

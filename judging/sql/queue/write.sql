@@ -28,7 +28,8 @@ BEGIN
         SELECT p_thread, (e->>'n')::bigint, (e->>'at')::timestamptz, (e->>'v')::smallint, e->>'type',
                (e->>'job')::uuid, e->>'actor', e->'data', decode(e->>'after', 'hex'), decode(e->>'hash', 'hex')
         FROM jsonb_array_elements(p_records) e;
-    FOR item IN SELECT * FROM jsonb_array_elements(p_moved) LOOP
+    FOR i IN 0 .. jsonb_array_length(p_moved) - 1 LOOP
+        item := p_moved->i;
         r := jsonb_populate_record(NULL::judging_job, item->'row');
         UPDATE judging_job j SET
             n = r.n, priority = r.priority, state = r.state, fence = r.fence, deliveries = r.deliveries,
@@ -47,7 +48,8 @@ BEGIN
     END IF;
     -- Update the leases one by one. For a join, PostgreSQL would expect a hundred elements in the
     -- array, and scan the whole table.
-    FOR item IN SELECT * FROM jsonb_array_elements(p_ended) LOOP
+    FOR i IN 0 .. jsonb_array_length(p_ended) - 1 LOOP
+        item := p_ended->i;
         -- Any team can exhaust a runner's memory, so that is no failure of the runner or the
         -- problem.
         UPDATE judging_delivery d SET ended_at = p_at, ending = item->>'ending',
@@ -57,7 +59,9 @@ BEGIN
     IF p_handed <> '[]'::jsonb THEN
         INSERT INTO judging_delivery SELECT * FROM jsonb_populate_recordset(NULL::judging_delivery, p_handed);
     END IF;
-    SELECT t.* INTO was FROM judging_thread t WHERE t.id = p_thread;
+    IF p_head IS NOT NULL THEN
+        SELECT t.* INTO was FROM judging_thread t WHERE t.id = p_thread;
+    END IF;
     UPDATE judging_thread t SET
         n = p_n, tail = p_tail, last_at = p_at, head = p_head, head_priority = p_priority,
         head_created_at = p_created, head_place = p_place, running = p_running,
