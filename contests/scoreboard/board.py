@@ -1,6 +1,6 @@
 """The scoreboard of a contest, as readers with some access see it now."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from functools import cached_property, lru_cache
@@ -199,8 +199,8 @@ def _interned(balloons: tuple[Balloon, ...]) -> tuple[Balloon, ...]:
     return balloons
 
 
-def standings_if(activity: Activity, instead: Mapping[UUID, UUID | None]) -> Standings:
-    """Return the jury's ranking as if other attempts counted: `instead` holds an attempt's job for each such submission."""
+def standings_if(activity: Activity, *cases: Mapping[UUID, UUID | None]) -> Iterator[Standings]:
+    """Yield the jury's ranking as if other attempts counted. A case holds an attempt's job for each such submission."""
     start = clock_start(activity)
     rules = rules_of(activity, start)
     tasks = {str(task.lane_id): task for task in assignments_of(activity)}
@@ -209,10 +209,12 @@ def standings_if(activity: Activity, instead: Mapping[UUID, UUID | None]) -> Sta
     everybody = [str(team) for team in Participant.objects.filter(activity=activity).values_list("id", flat=True)]
     teams = read_teams(activity, everybody, reading).values()
     stored = sorted((sent for team in teams for sent in team.submissions), key=lambda sent: (sent.created_at, sent.id))
-    stored = as_judged_by(stored, {str(submission): job for submission, job in instead.items()}, reading)
     problems = [versions[lane].problem(task) for lane, task in tasks.items()]
     grades = [grade for team in teams for grade in team.timed_grades(start)]
-    return standings(rules, problems, [one.team for one in teams], [sent.timed(rules, start) for sent in stored], grades=grades)
+    for instead in cases:
+        judged = as_judged_by(stored, {str(submission): job for submission, job in instead.items()}, reading)
+        timed = [sent.timed(rules, start) for sent in judged]
+        yield standings(rules, problems, [one.team for one in teams], timed, grades=grades)
 
 
 def balloon(task: Assignment, place: int) -> Balloon:

@@ -23,19 +23,18 @@ def attempts_around(batch: Rejudging) -> tuple[Attempts, Attempts]:
     """Return the attempts that count without this rejudging and with it, where it has a verdict to offer."""
     chosen = rejudging.last_with_result(batch.id)
     late = rejudging.overtaken(batch) if batch.state == RejudgingState.OPEN else set()
-    items = {item.id: item for item in batch.items.filter(id__in=chosen.values())}
-    kept = {submission: items[item] for submission, item in chosen.items() if submission not in late}
+    jobs = dict(batch.items.values_list("id", "job"))
+    kept = {submission: jobs[item] for submission, item in chosen.items() if submission not in late}
     first = dict(batch.items.filter(job__isnull=False).order_by("-run").values_list("submission", "before"))
-    return {each: first.get(each) for each in kept}, {each: item.job for each, item in kept.items()}
+    return {each: first.get(each) for each in kept}, kept
 
 
 def rankings_around(contest: Activity, batch: Rejudging, attempts: tuple[Attempts, Attempts]) -> tuple[Standings, Standings]:
     """Return the jury's ranking without this rejudging and with it."""
     old, new = attempts
-    now = standings_if(contest, {})
-    if counts_already(batch):
-        return standings_if(contest, old), now
-    return now, standings_if(contest, new)
+    cases = (old, {}) if counts_already(batch) else ({}, new)
+    before, after = standings_if(contest, *cases)
+    return before, after
 
 
 def changed_cells(before: Standings, after: Standings) -> Iterator[Standing]:

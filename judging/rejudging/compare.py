@@ -1,13 +1,11 @@
 """Compare a rejudging's results with those before it. A few queries are enough for any number of submissions."""
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable
 from dataclasses import dataclass
-from itertools import batched
 from typing import Any
 from uuid import UUID
 
-from django.db.models import Count, F, OuterRef, Subquery
+from django.db.models import Count, F, Max, OuterRef, QuerySet, Subquery
 
 from judging.models import ItemState, Job, Rejudging, RejudgingState, Result, Submission
 from judging.models.counting import Counting
@@ -17,7 +15,6 @@ NOTHING, GIVEN_UP, VOIDED, OPEN_STILL = "no verdict", "given up", "voided", "not
 CHANGES_NOTHING = frozenset({GIVEN_UP, VOIDED, OPEN_STILL})
 """The name of an attempt without a verdict that counts: the earlier verdict stays."""
 MOST_CHANGES = 500
-CHUNK = 2000
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,7 +110,7 @@ def compare(batch: Rejudging) -> Comparison:
     late = overtaken(batch) if batch.state == RejudgingState.OPEN else set()
     opened = batch.items.filter(state=ItemState.OPENED).order_by("id").values_list("submission", "before", "job")
     items = [item for item in opened if item[0] not in late]
-    results = _results({each for _, before, job in items for each in (before, job)})
+    results = _results(opened.values("before")) | _results(opened.values("job"))
     first: dict[UUID, UUID | None] = {}
     runs: dict[UUID, list[Verdict]] = defaultdict(list)
     for submission, before, job in items:
@@ -139,10 +136,10 @@ def compare(batch: Rejudging) -> Comparison:
 def overtaken(batch: Rejudging) -> set[UUID]:
     """Return the submissions of which a later verdict than this rejudging's counts already: applying changes nothing there."""
     judged = Result.objects.filter(job__in=batch.items.filter(job__isnull=False).values("job"), verdict__gt="")
-    last = judged.filter(submission=OuterRef("id")).order_by("-attempt").values("attempt")[:1]
-    again = Submission.objects.filter(id__in=judged.values("submission")).annotate(last=Subquery(last)).filter(attempts__gt=F("last"))
-    found = again.values_list("id", "last", Counting("id"))
-    return {submission for submission, mine, counting in found if counting and counting.verdict and counting.number > mine}
+    attempts = judged.values_list("submission").annotate(last=Max("attempt")).order_by()
+    last = dict(attempts.filter(last__lt=F("submission__attempts")).values_list("submission", "last"))
+    found = Submission.objects.filter(id__in=last).values_list("id", Counting("id"))
+    return {submission for submission, counting in found if counting and counting.verdict and counting.number > last[submission]}
 
 
 def _last(runs: list[Verdict]) -> Verdict:
@@ -151,14 +148,13 @@ def _last(runs: list[Verdict]) -> Verdict:
     return told[-1] if told else runs[-1]
 
 
-def _results(jobs: Iterable[UUID | None]) -> dict[Any, Verdict]:
-    wanted = [job for job in jobs if job]
-    found = {}
-    for some in batched(wanted, CHUNK, strict=False):
-        rows = Result.objects.filter(job__in=some)
-        voided = set(Job.objects.filter(id__in=some, voided_at__isnull=False).values_list("id", flat=True))
-        for row in rows.only("job_id", "verdict", "score"):
-            found[row.job_id] = Verdict(VOIDED) if row.job_id in voided else Verdict(row.verdict or GIVEN_UP, row.score)
+def _results(jobs: QuerySet[Any]) -> dict[UUID | None, Verdict]:
+    found: dict[UUID | None, Verdict] = {}
+    # The row of a job can have been removed with time.
+    voided_at = Subquery(Job.objects.filter(id=OuterRef("job")).values("voided_at"))
+    rows = Result.objects.filter(job__in=jobs).values_list("job", "verdict", "score", voided_at)
+    for job, verdict, score, voided in rows:
+        found[job] = Verdict(VOIDED) if voided else Verdict(verdict or GIVEN_UP, score)
     return found
 
 

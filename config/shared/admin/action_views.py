@@ -17,6 +17,7 @@ from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect
 from django.template.response import TemplateResponse
 from django.urls import reverse
 
+from config.shared.admin.confirmation import ConfirmSummaryMixin
 from config.shared.admin.decorators import dialog_action
 from config.shared.admin.forms import NO_REASON, ActionForm
 from config.shared.admin.receipts import after_saving, note_saved
@@ -206,6 +207,9 @@ class ActionView(BaseActionView):
         untouched = QueryDict(mutable=True)
         untouched.update({field.name: str(field.initial) for field in form.hidden_fields() if field.initial is not None})
         untouched["reason"] = NO_REASON
+        if isinstance(form, ConfirmSummaryMixin):
+            # The summary was worked out a moment ago, and checking it would take as long again.
+            untouched.pop("seen", None)
 
         def send() -> None:
             sent = type(form)(untouched, request=form.request, obj=self.get_object(form.request, object_id))

@@ -80,8 +80,7 @@ def _ready(batch: Rejudging) -> QuerySet[RejudgingItem]:
 def _open(items: Sequence[int]) -> int:
     """Open the items' attempts, or skip an item with a note. Return how many this call did."""
     waiting = RejudgingItem.objects.filter(id__in=items, state=ItemState.WAITING)
-    position = Subquery(waiting.filter(submission=OuterRef("id")).values("id")[:1])
-    submissions = Submission.objects.filter(id__in=waiting.values("submission")).order_by(position)
+    submissions = Submission.objects.filter(rejudged__in=items).order_by("rejudged__id")
     return sum(in_batches(submissions, partial(_open_batch, waiting)))
 
 
@@ -174,9 +173,12 @@ def _end_some(batch: Rejudging, most: int) -> int:
     Running jobs are cancelled only if their results are on hold.
     """
     states = OPEN if batch.aside else {JobState.QUEUED}
+    # This is not a join. The statistics do not know so many new jobs and items yet, so PostgreSQL
+    # would compare each with each.
+    job_state = Subquery(Job.objects.filter(id=OuterRef("job")).values("state"))
+    due = batch.items.alias(job_state=job_state).filter(job_state__in=states)
     with one_read():
-        opened = batch.items.filter(job__isnull=False).values("job")
-        jobs = list(Job.objects.filter(id__in=opened, state__in=states).values_list("id", flat=True)[:most])
+        jobs = list(due.values_list("job", flat=True)[:most])
     by, reason = batch.settled_by or batch.by, "the rejudging was cancelled"
     cancel_safely(jobs, by=by, reason=reason, of="rejudging")
     if not jobs:

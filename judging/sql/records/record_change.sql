@@ -33,8 +33,11 @@ BEGIN
     data := format('{"now":%s,"table":%s,"was":%s}',
         CASE WHEN p_now IS NULL THEN 'null' ELSE now END, to_json(p_table), CASE WHEN p_was IS NULL THEN 'null' ELSE was END);
 
-    INSERT INTO judging_threadtail (thread, n, tail) VALUES (p_thread, 0, '') ON CONFLICT DO NOTHING;
     SELECT t.* INTO held FROM judging_threadtail t WHERE t.thread = p_thread FOR NO KEY UPDATE;
+    IF NOT FOUND THEN
+        INSERT INTO judging_threadtail (thread, n, tail) VALUES (p_thread, 0, '') ON CONFLICT DO NOTHING;
+        SELECT t.* INTO held FROM judging_threadtail t WHERE t.thread = p_thread FOR NO KEY UPDATE;
+    END IF;
     moment := greatest(judge_now(), (SELECT r.at FROM judging_ledgerrecord r WHERE r.thread = p_thread AND r.n = held.n));
     chained := sha256(held.tail || convert_to(format(
         '{"actor":%s,"after":"%s","at":"%s","data":%s,"job":"%s","n":%s,"thread":"%s","type":"changed","v":%s}',
