@@ -5,6 +5,7 @@ trial_run.py is the contest, table.py lists the actions, and meter.py measures o
 
 from collections.abc import Iterator
 
+from django.db import connection
 from django.utils.text import slugify
 
 from contests.models import Grain
@@ -13,6 +14,7 @@ from tests.benchmarks.actions.table import all_actions
 from tests.benchmarks.actions.trial_run import TrialRun
 from tests.benchmarks.measure import Figure, Spread
 from tests.benchmarks.previews import as_operator
+from tests.benchmarks.scratch import direct
 from tests.benchmarks.size import FULL, SMALL, Size
 
 TEAMS = 60
@@ -26,6 +28,10 @@ def actions(address: str, size: Size) -> Iterator[Figure]:
         cases[f"{usual * 10} teams"] = (usual * 10, Grain.SUBMISSION)
         # There, a submission also waits for a change of the team's earlier ones.
         cases[f"{usual} teams, judged in order"] = (usual, Grain.CONTESTANT)
+    with direct(address) as straight:
+        # Its time would count for whichever action comes next.
+        for table in connection.introspection.table_names():
+            straight.execute(f"ALTER TABLE {table} SET (autovacuum_enabled = off)")
     with as_operator() as client:
         # The first request for a page also loads its code and templates.
         for _, act in all_actions(TrialRun("first", client, teams=2)):

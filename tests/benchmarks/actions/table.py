@@ -32,7 +32,7 @@ from contests.tasks.library import app, result_of
 from judging import queue
 from judging.files import blob_name
 from judging.files.problem_versions import add_version
-from judging.models import Job, Rejudging, StoredFile, Submission, SubmissionFile
+from judging.models import Job, Lane, Rejudging, StoredFile, Submission, SubmissionFile
 from judging.queue.missing_files import misses, resume_found, set_aside_if_missing
 from judging.rules.states import OPEN, Priority
 from judging.transactions import one_transaction
@@ -49,10 +49,10 @@ def all_actions(trial: TrialRun) -> Actions:
     yield from held_work(trial)
     trial.send(trial.size * (TRIES - 1), trial.problems)
     trial.judge_all("Accepted", "Wrong answer")
-    # A site's tables have statistics by now.
-    with connection.cursor() as cursor:
-        cursor.execute("ANALYZE")
-    for group in (exporting, rejudging, ending, waiting_work, teams, deleting):
+    for group in (exporting, rejudging, ending, changing_language, waiting_work, teams, deleting):
+        # A site's PostgreSQL does this by itself from time to time.
+        with connection.cursor() as cursor:
+            cursor.execute("VACUUM ANALYZE")
         yield from group(trial)
 
 
@@ -92,6 +92,8 @@ def held_work(trial: TrialRun) -> Actions:
     problem = trial.problems[0]
     choose_for(trial.contest.id)
     Choices(trial.contest).choose({"python3": "3.11"})
+    # Each submission to a held problem would have it reviewed, which takes long. The new version holds it.
+    Lane.objects.update(hold="")
     trial.send(trial.size, [problem])
     with one_transaction():
         add_version(problem.problem_id, package=problem.problem.versions.get().package)
@@ -131,6 +133,8 @@ def rejudging(trial: TrialRun) -> Actions:
     judged = Rejudging.objects.latest("created_at")
     yield "Apply that rejudging", partial(trial.dialog, "judging_rejudging_apply", judged)
 
+
+def changing_language(trial: TrialRun) -> Actions:
     yield (
         "Change a language's version, and begin to rejudge its verdicts",
         partial(
@@ -142,14 +146,14 @@ def rejudging(trial: TrialRun) -> Actions:
         ),
     )
     _work_off()
-    assert _open_jobs(trial).count() == trial.size * TRIES
+    assert _open_jobs(trial).filter(attempt__gt=1).count() == trial.size * TRIES
 
     def discard() -> None:
         trial.dialog("judging_rejudging_cancel", Rejudging.objects.latest("created_at"))
         _work_off()
 
     yield "Discard that rejudging while its attempts wait", discard
-    assert not _open_jobs(trial).exists()
+    assert not _open_jobs(trial).filter(attempt__gt=1).exists()
 
 
 def ending(trial: TrialRun) -> Actions:
@@ -168,7 +172,7 @@ def ending(trial: TrialRun) -> Actions:
     yield "Publish results", publish
     trial.dialog("contests_publication_withdraw", contest.publications.get())
 
-    trial.send(trial.size // 2, trial.problems)
+    trial.send(trial.size // 2, trial.problems, late=True)
     # This is the worst case, because counting then locks the teams.
     row.update(grain=Grain.CONTESTANT)
     yield (

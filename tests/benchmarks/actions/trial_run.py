@@ -14,8 +14,8 @@ from django.urls import reverse
 
 from config.shared.database import database_now
 from contests.models import Activity, Assignment, Grain, Organization, Participant
-from contests.submissions.submit import submit
 from judging import files, queue
+from judging.models import present_versions
 from judging.rules.job import JobRow
 from runners.agent import PRODUCT, VERSION
 from runners.agent.packages.features import FEATURES
@@ -42,7 +42,7 @@ class TrialRun:
         self.name, self.client, self.size = name, client, teams
         self.organization = Organization.objects.create(slug=name, name=name)
         self.contest = self.new_contest(name, opens_in=-HOUR, grain=grain)
-        self._numbers = count()
+        self._numbers, self._sent = count(), count()
 
         operator = User.objects.get(id=client.session["_auth_user_id"])
         operator.set_password(PASSWORD)
@@ -97,15 +97,27 @@ class TrialRun:
                     archive.writestr(f"echo{number}/{name}", text)
         return content.getvalue()
 
-    def send(self, submissions: int, problems: Sequence[Assignment]) -> None:
-        """Let the teams submit in turn, each time a source of its own."""
-        teams = self.teams
-        for place in range(submissions):
-            team, problem = teams[place % len(teams)], problems[place % len(problems)]
-            program = f"print({next(self._numbers)})  # {self.name}".encode()
+    def send(self, submissions: int, problems: Sequence[Assignment], *, late: bool = False) -> None:
+        """Let the teams submit in turn, each time a source of its own. This skips the contest's checks."""
+        teams, versions = self.teams, present_versions(problems)
+        for number in islice(self._sent, submissions):
+            turn, place = divmod(number, len(teams))
+            team, problem = teams[place], problems[(turn + place) % len(problems)]
+            program = f"print({number})  # {self.name}".encode()
             stored = files.store([program], name="a.py", uploaded_by=team.id, most_bytes=len(program))
-            source = queue.SourceFile("source", stored.name, stored.id, stored.sha256)
-            submit(team, problem, files=(source,), props='{"language":"python3"}', key=str(stored.id))
+            is_in_order = self.contest.grain == Grain.CONTESTANT
+            new = queue.NewSubmission(
+                lane=problem.lane_id,
+                version=versions[problem.id].id,
+                files=(queue.SourceFile("source", stored.name, stored.id, stored.sha256),),
+                organization=self.organization.id,
+                author=team.id,
+                props='{"language":"python3"}',
+                thread_key=f"contestant:{team.id}:assignment:{problem.id}" if is_in_order else None,
+                key=str(stored.id),
+                late=late,
+            )
+            queue.submit(new, actor=f"user:{team.user_id}")
 
     def claim(self) -> JobRow | None:
         claimed = queue.claim(self.runners[0])
