@@ -262,7 +262,8 @@ java:
 
 kotlin:
   extensions: [.kt]
-  version: kotlinc -version
+  # A runner's start waits for this, and it takes twice as long without the flags.
+  version: kotlinc -J-XX:+UseSerialGC -J-XX:TieredStopAtLevel=1 -version
   landmarks: [lib/kotlin-compiler.jar]
   parts: [build.txt]
   compile: kotlinc -J-XX:+UseSerialGC -J-XX:TieredStopAtLevel=1 {source} -include-runtime -d main.jar
