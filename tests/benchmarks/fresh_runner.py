@@ -1,5 +1,6 @@
 """A runner with an empty cache and all of this machine's languages: its first verdict, and what preparing costs other jobs."""
 
+import json
 import time
 from collections import defaultdict
 from collections.abc import Iterator
@@ -84,8 +85,9 @@ def _send(work: factories.Work, language: str) -> UUID:
     name, text = SOURCES[language]
     # No cache has seen this source.
     comment = "#" if language == "python3" else "//"
-    source = factories.stored_file(f"{text}{comment} {time.time_ns()}\n".encode(), name=name)
-    return factories.submission(work, source=source, props=f'{{"language":"{language}"}}').job
+    source = factories.stored_file(f"{text}{comment} {time.time_ns()}\n".encode())
+    props = json.dumps({"language": language})
+    return factories.submission(work, source=source, file_name=name, props=props).job
 
 
 def _seconds_of(job: UUID) -> float:
