@@ -6,18 +6,14 @@ If ASSIZE_BENCH_BESIDE names another checkout that has a .venv, its sites run at
 import asyncio
 import hashlib
 import json
-import os
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Sequence
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager
-from pathlib import Path
-
-from django.conf import settings
 
 from runners.agent.worker.agent import HEARTBEAT_S
 from runners.agent.worker.loop import Habits
 from runners.agent.worker.prefetch import EVERY_S
-from tests.benchmarks.idle_sites import Site, site_with_contest
+from tests.benchmarks.idle_sites import Site, checkouts, site_with_contest
 from tests.benchmarks.load import Machine
 from tests.benchmarks.measure import Figure, Spread, ratio
 from tests.benchmarks.server import Server
@@ -26,7 +22,6 @@ from tests.benchmarks.whole_verdicts import MACHINE, PREFIX, contest_at_work
 from tests.benchmarks.wire import Wire
 
 WAIT_S = Habits().wait_s
-BESIDE = "ASSIZE_BENCH_BESIDE"
 CASES = {
     "an idle server with PostgreSQL": ("serve", 0),
     "the same with 3 waiting runners": ("serve", 3),
@@ -44,21 +39,19 @@ def idle(address: str, size: Size) -> Iterator[Figure]:
 
 def whole_sites(size: Size) -> Iterator[Figure]:
     """Measure all sites in the same rounds, so that a busy machine is busy for each."""
-    checkouts = [Path(settings.BASE_DIR)]
-    if beside := os.environ.get(BESIDE):
-        checkouts.append(Path(beside).absolute())
+    this, *beside = checkouts()
     with ExitStack() as running:
         sites = [
             running.enter_context(site_with_contest(checkout, command, runners=runners))
             for command, runners in CASES.values()
-            for checkout in checkouts
+            for checkout in (this, *beside)
         ]
         costs = iter(asyncio.run(_costs(sites, size)))
     for case in CASES:
         ours = next(costs)
         if beside:
             other = next(costs)
-            yield Figure("idle", f"{case}, against {checkouts[1].name}", "ms/s", ours, other, ratio(ours, other))
+            yield Figure("idle", f"{case}, against {beside[0].name}", "ms/s", ours, other, ratio(ours, other))
         else:
             yield Figure("idle", case, "ms/s", ours, None, ours.median)
 

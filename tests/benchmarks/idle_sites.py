@@ -12,22 +12,27 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from uuid import UUID
 
+from django.conf import settings
+
 from tests.benchmarks.load import Machine
 from tests.benchmarks.server import Server, come_up, end
+
+BESIDE = "ASSIZE_BENCH_BESIDE"
+"""It can name another checkout that has a .venv, whose sites are then measured too."""
 
 # The checkout runs this with its own models, so it may use only what the last release has too.
 _FILL = """
 import json
 from django.conf import settings
 from runners.models import Runner
-from tests.benchmarks import load, runs, scratch, whole_verdicts
+from tests.benchmarks import load, opening, runs, scratch, whole_verdicts
 
-runs._class_with_a_problem()
+sessions = opening.team_sessions(runs._class_with_a_problem(), {teams})
 crew = load.machines({runners})
 Runner.objects.update(problem_types=[whole_verdicts.icpc.TYPE], machine=whole_verdicts.MACHINE)
 with scratch.direct(settings.DATABASE_URL) as straight:
     load.give_tokens(straight, crew)
-print(json.dumps([[str(machine.id), machine.token] for machine in crew]))
+print(json.dumps([[[str(machine.id), machine.token] for machine in crew], sessions]))
 """
 
 
@@ -35,14 +40,30 @@ print(json.dumps([[str(machine.id), machine.token] for machine in crew]))
 class Site:
     server: Server
     crew: list[Machine]
+    sessions: list[str]
+    """One for each team."""
 
     def processor_seconds(self) -> float:
         """Return the time that the command and all its descendants have used. PostgreSQL is one of them."""
         return seconds_of_tree(self.server.process.pid)
 
 
+def checkouts() -> list[Path]:
+    """Return this checkout, and the one to compare it with, if any."""
+    found = [Path(settings.BASE_DIR)]
+    if beside := os.environ.get(BESIDE):
+        found.append(Path(beside).absolute())
+    return found
+
+
 @contextmanager
-def site_with_contest(checkout: Path, command: str, *, runners: int) -> Iterator[Site]:
+def site_with_contest(
+    checkout: Path,
+    command: str,
+    *,
+    runners: int,
+    teams: int = 0,
+) -> Iterator[Site]:
     """Run `serve` or `start` of a checkout on a new site that has a contest and so many approved keys."""
     manage = [str(checkout / ".venv/bin/python"), str(checkout / "manage.py")]
     with socket.create_server(("127.0.0.1", 0)) as probe:
@@ -53,18 +74,19 @@ def site_with_contest(checkout: Path, command: str, *, runners: int) -> Iterator
         environment = _environment(Path(folder, "data"))
         try:
             subprocess.run([*manage, "migrate"], env=environment, cwd=checkout, check=True, capture_output=True)
-            fill = [*manage, "shell", "-c", _FILL.format(runners=runners)]
+            fill = [*manage, "shell", "-c", _FILL.format(runners=runners, teams=teams)]
             filled = subprocess.run(fill, env=environment, cwd=checkout, check=True, capture_output=True)
         except subprocess.CalledProcessError as error:
             raise RuntimeError(f"{checkout} made no site: {error.stderr.decode()}") from error
-        crew = [Machine(UUID(key), token) for key, token in json.loads(filled.stdout.splitlines()[-1])]
+        keys, sessions = json.loads(filled.stdout.splitlines()[-1])
+        crew = [Machine(UUID(key), token) for key, token in keys]
 
         quiet = subprocess.DEVNULL
         arguments = [*manage, *command.split(), "--port", str(port)]
         server = Server(port, subprocess.Popen(arguments, env=environment, cwd=checkout, stdout=quiet, stderr=quiet))
         try:
             come_up(server)
-            yield Site(server, crew)
+            yield Site(server, crew, sessions)
         finally:
             end(server)
 

@@ -6,8 +6,8 @@ import json
 import re
 import time
 from base64 import b64encode
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from functools import cache, partial
 from itertools import cycle, islice
@@ -32,6 +32,7 @@ from runners.agent.rules.judgement import Judged, Judgement, RunLimits, Test
 from runners.agent.rules.verdicts import Verdict
 from runners.models import Runner
 from tests.benchmarks import load, runs
+from tests.benchmarks.idle_sites import Site, checkouts, site_with_contest
 from tests.benchmarks.measure import Figure, in_turn, ratio
 from tests.benchmarks.opening import stored_in, team_sessions
 from tests.benchmarks.pairs import Act
@@ -55,6 +56,47 @@ LONG_JOB_NOTES = 10
 
 
 def whole_verdicts(address: str, size: Size) -> Iterator[Figure]:
+    yield from costs(size)
+    yield from _rates(address, size)
+
+
+def costs(size: Size) -> Iterator[Figure]:
+    """Measure the processor time of a verdict, on whole sites that each have their own PostgreSQL.
+
+    The site of another checkout takes turns with ours, and gets the same calls.
+    """
+    this, *beside = checkouts()
+    with ExitStack() as running:
+        sides = []
+        for checkout in (this, *beside):
+            starting = site_with_contest(checkout, "serve", runners=size.runners, teams=TEAMS)
+            site = running.enter_context(starting)
+            teams = cycle(site.sessions)
+            with_pages = partial(rate_with_pages, site.server, site.crew, teams)
+            without = partial(rate, site.server, site.crew, teams, verdict)
+            # The server's threads load their code and connect.
+            with_pages()
+            sides += [partial(_cost, site, with_pages), partial(_cost, site, without)]
+        spreads = in_turn(*sides, rounds=size.rounds)
+    for place, page in enumerate(("with the team's open page", "without the page")):
+        ours, case = spreads[place], f"processor time {page}"
+        if beside:
+            other = spreads[place + 2]
+            case += f", against {beside[0].name}"
+            yield Figure("verdicts", case, "ms", ours, other, ratio(ours, other))
+        else:
+            yield Figure("verdicts", case, "ms", ours, None, ours.median)
+
+
+def _cost(site: Site, one_round: Callable[[], object]) -> float:
+    """Return the milliseconds of processor time for each verdict of a round."""
+    before = site.processor_seconds()
+    one_round()
+    used = site.processor_seconds() - before
+    return used * 1000 / (JOBS_PER_RUNNER * len(site.crew))
+
+
+def _rates(address: str, size: Size) -> Iterator[Figure]:
     """Measure a short job, also with its team's open page or an older runner's calls, and a long job. Then audit it all."""
     acts = (verdict, partial(verdict, one_by_one=True), partial(verdict, notes=LONG_JOB_NOTES))
     with contest_at_work(address, runners=size.runners) as (server, crew, sessions):
