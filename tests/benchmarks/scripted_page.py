@@ -39,7 +39,11 @@ class OwnList:
 
     async def _fetch_later(self) -> None:
         await asyncio.sleep(OWN_PARTS_WAIT)
+        wanted = self._told
         self._show(await self._fetch())
+        # The answer may be older than what the stream has told meanwhile.
+        if self._told != wanted:
+            self._fetching = asyncio.create_task(self._fetch_later())
 
     def _show(self, html: str) -> None:
         self.html, self._fetching = html, None
