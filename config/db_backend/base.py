@@ -7,13 +7,14 @@ unless it ends, or is told something. A server that vanished without a word is n
 
 import atexit
 import select
+import threading
 from time import monotonic
 from typing import Any
 
 import psycopg
 from django.db.backends.postgresql import base, schema
 from psycopg import IsolationLevel
-from psycopg_pool import PoolTimeout
+from psycopg_pool import ConnectionPool, PoolTimeout
 
 from config.db_backend import availability, call
 from config.db_backend.call import NotInTime
@@ -69,9 +70,13 @@ class DatabaseWrapper(base.DatabaseWrapper):
             # From Python 3.14 on, the pool's own finalizer comes too late to join its threads, and prints a traceback.
             atexit.register(self.pool.close)
         self.pool.open()
+        # Threads that do the same work differ only in a number after an underscore.
+        work, _, _ = threading.current_thread().name.partition("_")
         while True:
+            _put_first(self.pool, work)
             connection = self._lent(until - monotonic())
             if lives(connection) and not connection.is_outdated:
+                connection.loans[work] += 1
                 return connection
             # The pool replaces one that comes back closed.
             connection.close()
@@ -86,6 +91,20 @@ class DatabaseWrapper(base.DatabaseWrapper):
             availability.suspect()
             lent = self.pool.getconn(seconds - SUSPICIOUS_SECONDS)
         return lent
+
+
+def _put_first(pool: ConnectionPool[Connection], work: str) -> None:
+    """Have the pool lend the idle connection next that has done this work most often.
+
+    Each connection plans each statement for itself, and again after every ANALYZE. That takes up
+    to 20 times as long as a run. If they were lent in turn, all would plan every statement.
+    """
+    # The pool has no public way to choose.
+    with pool._lock:
+        if pool._pool:
+            best = max(pool._pool, key=lambda idle: idle.loans[work])
+            pool._pool.remove(best)
+            pool._pool.appendleft(best)
 
 
 def lives(connection: psycopg.Connection[Any]) -> bool:

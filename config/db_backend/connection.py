@@ -4,8 +4,10 @@ Nobody can wait without limit for a server that went silent, for a lock, or for 
 certain when the time is up differs, and the error says it: see NotInTime and Unanswered.
 """
 
+from collections import Counter
 from collections.abc import Generator, Iterator
 from contextlib import suppress
+from functools import cached_property
 from time import monotonic
 from typing import Any, ClassVar, Self
 
@@ -39,6 +41,11 @@ class Connection(psycopg.Connection[Any]):
     _committing = False
     _setting_autocommit = False
     _answered_last: ClassVar[tuple[str, int] | None] = None
+
+    @cached_property
+    def loans(self) -> Counter[str]:
+        """Return how often the pool has lent it for each kind of work."""
+        return Counter()
 
     @classmethod
     def connect(cls, conninfo: str = "", **parameters: Any) -> Self:

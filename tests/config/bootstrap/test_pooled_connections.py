@@ -1,6 +1,7 @@
 """Database connections: no request gets one that died, and all have our level of isolation."""
 
 import os
+import threading
 from collections.abc import Iterator
 
 import pytest
@@ -51,6 +52,17 @@ def asked(pooled) -> int:
 
 def test_a_connection_that_lives_is_lent_again(pooled):
     assert asked(pooled) in sessions(pooled)
+
+
+def test_each_kind_of_work_keeps_to_its_connection_whose_plans_it_has_made(pooled, monkeypatch):
+    def asked_by(name):
+        monkeypatch.setattr(threading.current_thread(), "name", name)
+        return asked(pooled)
+
+    page, call = asked_by("pages_0"), asked_by("calls_0")
+
+    assert page != call
+    assert [asked_by(name) for name in ("pages_1", "pages_2", "calls_1")] == [page, page, call]
 
 
 def test_after_the_server_ended_every_session_the_first_request_is_served(pooled):
