@@ -80,13 +80,14 @@ WITH own AS MATERIALIZED (
             AND t.lane_id NOT IN (SELECT r.id FROM rivals r, own WHERE r.event = own.turn)
         ORDER BY t.head_turn, t.head_place LIMIT (SELECT count(*) + 1 FROM of_own_event)) turns
     LIMIT {MOST_AHEAD}
-), {PACE}
+), {{pace}}
 SELECT own.causes,
     least((SELECT count(*) FROM more_urgent) + (SELECT count(*) FROM of_own_event), {MOST_AHEAD}),
     (SELECT count(*) FROM of_other_events),
     pace.runners, pace.took, (SELECT bool_or(has_other_pools) FROM rivals)
 FROM own, pace
 """
+_NO_PACE = "pace AS (SELECT 0 AS runners, 0 AS took)"
 _OBSTACLES = "SELECT job, judge_obstacles_of(job, %(silent)s, %(connected)s) FROM unnest(%(jobs)s::uuid[]) job"
 
 
@@ -120,10 +121,10 @@ def waiting(job: Job) -> Waiting:
     return found
 
 
-def _among_rivals(job: Job, *, confined: bool) -> tuple[Waiting, bool]:
+def _among_rivals(job: Job, *, confined: bool, pace: str = PACE) -> tuple[Waiting, bool]:
     values: dict[str, Any] = {"job": job.id, "lane": job.lane_id, "priority": job.priority, "place": job.place}
     with prepared_cursor() as cursor:
-        cursor.execute(_PLACE, {**values, **silence_limits(), "confined": confined})
+        cursor.execute(_PLACE.format(pace=pace), {**values, **silence_limits(), "confined": confined})
         causes, ahead, of_other_events, runners, took, has_other_pools = cursor.fetchone()
     if causes and _left_to_fallback({job.id: causes}):
         return Waiting(None, None), has_other_pools
@@ -151,16 +152,16 @@ def waiting_of(jobs: Iterable[Job]) -> dict[UUID, Waiting]:
     """Return the obstacles of a team's queued jobs, and the place of the first job that has none.
 
     Only one place is computed, because each costs a query and a team can have a hundred jobs.
+    The seconds are left out.
     """
     in_order = sorted(jobs, key=lambda job: (job.priority, job.place))
-    if not in_order:
-        return {}
-    stopped = obstacles_of([job.id for job in in_order])
+    # The query for a place finds that job's obstacles too.
+    stopped = obstacles_of([job.id for job in in_order]) if len(in_order) > 1 else {}
     helped = _left_to_fallback(stopped)
     found = {}
     for job_id, causes in stopped.items():
         obstacle = None if job_id in helped else causes[0]
         found[job_id] = Waiting(None, None, obstacle)
     if first := next((job for job in in_order if job.id not in found), None):
-        found[first.id] = waiting(first)
+        found[first.id], _ = _among_rivals(first, confined=False, pace=_NO_PACE)
     return found

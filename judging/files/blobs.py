@@ -11,7 +11,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from datetime import datetime
 from pathlib import Path
 from time import monotonic
-from typing import IO
+from typing import IO, Any
 from uuid import UUID
 
 import structlog
@@ -216,13 +216,26 @@ def readable_by(runner: UUID, file: UUID) -> StoredFile | None:
     That is the version's package, the submission's files, and what the current delivery has attached itself.
     A file of a submission has that job's id as `sent_for`.
     """
-    return next(iter(_readable(runner, file)), None)
+    # Nearly every download is of a source. One query for all kinds takes long to plan.
+    for stored in _with_job(runner, file):
+        if stored.sent_for:
+            return stored
+    return next(iter(_package_or_attached(runner, file)), None)
+
+
+def _held_by(runner: Parameter) -> QuerySet[Job]:
+    return Job.objects.filter(runner=runner, state=JobState.RUNNING, lease_until__gt=Clock())
 
 
 @prepared
-def _readable(runner: Parameter, file: Parameter) -> QuerySet[StoredFile]:
-    held = Job.objects.filter(runner=runner, state=JobState.RUNNING, lease_until__gt=Clock())
+def _with_job(runner: Parameter, file: Parameter) -> QuerySet[Any]:
+    jobs = _held_by(runner).filter(submission__files__file=OuterRef("pk"))
+    return StoredFile.objects.filter(id=file).annotate(sent_for=Subquery(jobs.values("id")[:1]))
+
+
+@prepared
+def _package_or_attached(runner: Parameter, file: Parameter) -> QuerySet[StoredFile]:
+    held = _held_by(runner)
     own = Attachment.objects.filter(delivery__job__in=held, delivery=F("delivery__job__token"), file=OuterRef("pk"))
-    sent_for = held.filter(submission__files__file=OuterRef("pk"))
-    needed = Exists(held.filter(version__package=OuterRef("pk"))) | Exists(sent_for) | Exists(own)
-    return StoredFile.objects.filter(needed, id=file).annotate(sent_for=Subquery(sent_for.values("id")[:1]))
+    needed = Exists(held.filter(version__package=OuterRef("pk"))) | Exists(own)
+    return StoredFile.objects.filter(needed, id=file)

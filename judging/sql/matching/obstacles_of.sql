@@ -1,7 +1,7 @@
 -- Return the reasons why no runner can claim a waiting job (obstacles.sql). If it has none, return
 -- those of the job ahead of it in its thread.
 CREATE OR REPLACE FUNCTION judge_obstacles_of(p_job uuid, p_silent interval, p_connected interval)
-RETURNS text[] LANGUAGE plpgsql STABLE AS $$
+RETURNS text[] LANGUAGE plpgsql STABLE SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
     job record;
     causes text[];

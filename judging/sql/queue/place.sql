@@ -13,7 +13,8 @@
 --
 -- p_behind is the highest number among the thread's open jobs. The new job always goes behind it.
 CREATE OR REPLACE FUNCTION judge_place(p_behind bigint, p_author uuid, p_apart integer) RETURNS bigint
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE
+SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
     latest bigint;
     place bigint;
