@@ -18,17 +18,9 @@ from contests.standings.published import subtasks_in
 from judging.json_documents import read_object
 from judging.models import Result
 
-# OFFSET 0 makes PostgreSQL begin with the teams. Its statistics may say that a young contest's lanes are nearly empty.
 _SUBMISSIONS = """
-SELECT s.id::text, team::text, s.lane_id::text, s.created_at, s.late, s.verdict, s.score, s.max_score, s.by_hand, s.subtasks, s.version,
-    CASE WHEN s.by_own_judge THEN s.verdict END, s.measure
-FROM unnest(string_to_array(%(teams)s, ',')::uuid[]) team,
-    LATERAL (
-        SELECT id, lane_id, created_at, late, verdict, score, max_score, by_hand, by_own_judge, measure, version_id::text AS version,
-            CASE WHEN %(subtasks)s THEN subtasks END AS subtasks
-        FROM contests_contestsubmission WHERE team_id = team AND kind = 'counting' OFFSET 0) s
-WHERE s.lane_id = ANY (string_to_array(%(lanes)s, ',')::uuid[])
-ORDER BY s.created_at, s.id
+SELECT * FROM contest_counting_submissions(
+    string_to_array(%(teams)s, ',')::uuid[], string_to_array(%(lanes)s, ',')::uuid[], %(subtasks)s)
 """
 
 

@@ -10,7 +10,7 @@ from enum import Enum, auto
 from functools import cached_property
 from uuid import UUID
 
-from django.db.models import Count, F, OuterRef, QuerySet, Subquery, prefetch_related_objects
+from django.db.models import Count, F, Func, OuterRef, QuerySet, Subquery, prefetch_related_objects
 
 from config.shared.database import database_now
 from config.shared.prepared import InArray, Parameter, prepared
@@ -21,7 +21,7 @@ from contests.standings.timetable import Timetable
 from contests.visibility.access import Access, Feedback, FeedbackAccess, Role, access_to, feedback_for, withheld_parts
 from contests.visibility.lookups import attempts, listed, page_before
 from judging.errors import NotFound
-from judging.models import Job, SubmissionFile
+from judging.models import Job, Submission, SubmissionFile
 from judging.rules.states import JobState
 from runners.agent.rules.verdicts import Verdict
 
@@ -247,18 +247,23 @@ def _one(contest: Parameter, team: Parameter, submission: Parameter) -> ContestS
 
 @prepared
 def _latest(contest: Parameter, team: Parameter, lane: Parameter, *, count: int, in_one_lane: bool) -> ContestSubmissionQuerySet:
-    found = ContestSubmission.objects.filter(contest=contest, team=team)
+    # The queue's rows choose the ids, because each use of the view takes long to plan.
+    lanes = Assignment.objects.filter(round__activity=contest).values("lane")
+    sent = Submission.objects.filter(author=team, lane__in=lanes, deleted_at=None)
     if in_one_lane:
-        found = found.filter(lane=lane)
+        sent = sent.filter(lane=lane)
+    found = ContestSubmission.objects.among(sent.order_by("-created_at", "-id").values("id")[:count])
     # A list shows little of the queue's row, and reading columns is most of this query's cost.
-    own = [field.name for field in ContestSubmission._meta.concrete_fields]
-    return _listed(found).only(*own, "submission__excluded_at", "submission__excluded_reason").newest(count)
+    own = [field.name for field in ContestSubmission._meta.concrete_fields if field.name != "subtasks"]
+    return _listed(found).only(*own, "submission__excluded_at", "submission__excluded_reason")
 
 
 @prepared
 def _attempts_of(submissions: Parameter, *, is_brief: bool) -> QuerySet[Job]:
     """A team never sees an attempt whose result is on hold."""
-    found = attempts().filter(InArray(F("submission"), submissions), aside=False)  # type: ignore[misc]
+    # PostgreSQL would plan each call anew if it could see how few they are.
+    unseen = Func(submissions, template="(SELECT %(expressions)s)::uuid[]")
+    found = attempts().filter(InArray(F("submission"), unseen), aside=False)  # type: ignore[misc]
     if not is_brief:
         return found
     of_job = ["submission", "lane", "attempt", "priority", "place", "state", "token"]

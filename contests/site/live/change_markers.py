@@ -12,11 +12,8 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from config.shared.database import prepared_cursor
-from contests.models import AFTER_THE_END
 from contests.registry import STALE
 from judging.ledger.restarts import SERVER_RUN
-
-_AFTER_THE_END = ", ".join(f"'{kind.value}'" for kind in AFTER_THE_END)
 
 # A table's alias stands for its whole row here, so a new column is covered by itself.
 # Add a new table if teams' pages show its rows.
@@ -39,27 +36,11 @@ md5(concat_ws('/', activity, {SERVER_RUN},
         WHERE part.activity_id = activity.id)))
 """
 
-# The columns are the members of SubmissionMarkers.
-_SUBMISSIONS = f"""
-SELECT s.part_id::text AS part,
-    CASE WHEN s.kind IN ({_AFTER_THE_END}) THEN s.lane_id END AS late_lane,
-    bool_or(s.state IN ('queued', 'running')) AS is_waiting,
-    string_agg(concat_ws('/', s.id, s.kind), ',' ORDER BY s.id) AS identities,
-    string_agg(concat_ws('/', s.state, s.attempt), ',' ORDER BY s.id) AS states,
-    string_agg(concat_ws('/', s.verdict, s.score, s.voided, s.manual_verdict_id), ','
-        ORDER BY s.id) AS results,
-    string_agg(CASE WHEN s.state = 'running' THEN (
-        SELECT d.tests_done::text FROM judging_delivery d
-        WHERE d.job_id = s.job_id AND d.ended_at IS NULL LIMIT 1) END, ','
-        ORDER BY s.id) AS progress
-FROM contests_contestsubmission s WHERE s.team_id = team.id AND s.kind <> 'deleted'
-GROUP BY s.part_id, late_lane ORDER BY s.part_id, late_lane
-"""
-
 
 class SubmissionMarkers(NamedTuple):
     """A team's submissions in one part, as texts that change with them.
 
+    contests/sql/submission_markers.sql makes them.
     Those that came after the team's end stand apart for each problem, which is their `late_lane`.
     """
 
@@ -102,12 +83,15 @@ def _statement() -> str:
     return f"""
     WITH contest AS MATERIALIZED (
         SELECT activity.id, {_SETUP} AS setup
-        FROM contests_activity activity WHERE activity.slug = (SELECT %(slug)s::text))
+        FROM contests_activity activity WHERE activity.slug = (SELECT %(slug)s::text)
+    ), team AS MATERIALIZED (
+        SELECT * FROM contests_participant WHERE activity_id = (SELECT id FROM contest)
+            AND user_id = ANY ((SELECT string_to_array(%(accounts)s, ','))::integer[]))
     SELECT contest.setup, team.user_id, concat_ws('/', {of_features}), {of_submissions}
     FROM contest
-        LEFT JOIN contests_participant team ON team.activity_id = contest.id
-            AND team.user_id = ANY ((SELECT string_to_array(%(accounts)s, ','))::integer[])
-        LEFT JOIN LATERAL ({_SUBMISSIONS}) sent ON true
+        LEFT JOIN team ON true
+        LEFT JOIN contest_submission_markers(ARRAY(SELECT id FROM team)) sent ON sent.team_id = team.id
+    ORDER BY sent.part, sent.late_lane
     """
 
 

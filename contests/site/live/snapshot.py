@@ -66,13 +66,13 @@ def _team_id(text: str) -> UUID | None:
 class Snapshot:
     """It computes each audience and each scoreboard once. `setup` is that of `read_stored`."""
 
-    def __init__(self, contest: Activity, setup: str, moment: Moment) -> None:
+    def __init__(self, contest: Activity, setup: str, moment: Moment, *, is_interrupted: bool) -> None:
         self.contest = contest
         self.commits = moment.commits
         self._setup = setup
         self._timetable = contest.timetable(of_all=True)
         self._now = moment.now
-        self._interruptions = interruptions_of(contest.id)
+        self._interruptions = interruptions_of(contest.id) if is_interrupted else []
         self._stopped = self._stopped_at(self._now)
         self._with_own_time = {team for team, _ in (*self._timetable.starts, *self._timetable.extras)}
         self._secret_lanes = secret_lanes(contest, at=self._now)

@@ -11,12 +11,12 @@ from itertools import islice
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from django.db.models import F, QuerySet
+from django.db.models import Exists, F, OuterRef, QuerySet
 from django.http import Http404
 from django.utils.translation import override
 
 from config.shared.prepared import InArray, Parameter, prepared
-from contests.models import Activity, Participant
+from contests.models import Activity, Interruption, Participant
 from contests.registry import NEWS
 from contests.site.board_pages import HALL_COLUMN, hall_page, page_for
 from contests.site.live.change_markers import ChangeMarkers, TeamMarkers, read_markers
@@ -108,11 +108,18 @@ class ContestWatch:
             return Poll()
         # An urgent poll is about submissions. The news can wait for the next regular one.
         with_news = is_regular or has_new_readers or not self._checked.keys() >= set(urgent)
-        markers = read_markers(self._slug, {wanted.reader.account for wanted in islice(urgent, most_teams)})
+        now = time.monotonic()
+        expected = list(islice(urgent, most_teams))
+        if is_regular:
+            # The teams whose turn has come would need the same statement once more.
+            in_turn = [wanted for wanted, checked in self._checked.items() if checked.due_at <= now]
+            if len(expected) + len(in_turn) <= most_teams:
+                expected += in_turn
+        markers = read_markers(self._slug, {wanted.reader.account for wanted in expected})
         contest = next(iter(_contests(self._slug)), None)
         if contest is None:
             return Poll(refused=set(subscriptions))
-        snapshot = Snapshot(contest, markers.setup, moment)
+        snapshot = Snapshot(contest, markers.setup, moment, is_interrupted=contest.is_interrupted)
         self._memo.clean()
         looked_at = subscriptions if is_regular else urgent
         found = Poll(refused={wanted for wanted in looked_at if not _is_allowed(wanted, snapshot)})
@@ -126,7 +133,7 @@ class ContestWatch:
             self._news = [news.versions(contest) for news in NEWS]
         if is_regular and len(self._checked) > len(looked_at) - len(shared):
             self._checked = {wanted: self._checked[wanted] for wanted in allowed if wanted in self._checked}
-        due = self._due(allowed, urgent, snapshot, most_teams)
+        due = self._due(allowed, urgent, snapshot, most_teams, now=now)
         of_teams = [wanted for wanted in due if wanted.reader.team]
         teams = self._own_facts(of_teams, snapshot, markers, with_news=with_news)
         # The scoreboard is read last, so that it is as new as can be when it is sent.
@@ -178,10 +185,15 @@ class ContestWatch:
         return rows
 
     def _due(
-        self, subscriptions: Iterable[Subscription], urgent: Collection[Subscription], snapshot: Snapshot, most_teams: int
+        self,
+        subscriptions: Iterable[Subscription],
+        urgent: Collection[Subscription],
+        snapshot: Snapshot,
+        most_teams: int,
+        *,
+        now: float,
     ) -> list[Subscription]:
         """Return the pages to render now: all that are shared, and of the teams' pages those that have waited longest."""
-        now = time.monotonic()
         shared, due_at = [], {}
         for wanted in subscriptions:
             checked = self._checked.get(wanted)
@@ -281,8 +293,9 @@ class ContestWatch:
 
 
 @prepared
-def _contests(slug: Parameter) -> QuerySet[Activity]:
-    return Activity.objects.filter(slug=slug).select_related("options").order_by()
+def _contests(slug: Parameter) -> QuerySet[Any]:
+    found = Activity.objects.filter(slug=slug).select_related("options").order_by()
+    return found.annotate(is_interrupted=Exists(Interruption.objects.filter(activity=OuterRef("id"))))
 
 
 @prepared

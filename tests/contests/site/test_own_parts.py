@@ -153,12 +153,13 @@ def test_news_that_a_verdicts_poll_leaves_out_come_with_the_next_regular_one(cup
 
 
 def test_a_verdict_in_the_middle_of_a_poll_is_in_all_lists(cup, pages, monkeypatch):
-    monkeypatch.setattr(watch, "CHECK_SECONDS", (0, 0))
     Participant.objects.filter(id=cup.otters.id).update(groups=["north"])
     own = pages.add("", cup.ravens)
     # For this page, the poll reads the scoreboard before the teams.
     pages.add("/scoreboard?group=north")
     pages.poll()
+    # The poll learns only on its way that this makes the team's page due.
+    clarifications.announce(cup.activity, "Sums fit into 64 bits.", by="user:1")
     read_markers = watch.read_markers
 
     def judge_first(slug, accounts):
@@ -182,4 +183,28 @@ def test_a_verdict_costs_its_page_few_statements(cup, pages, own):
         pages.poll(**AFTER_A_VERDICT)
 
     assert "Accepted" in own.own_parts["sent"]
-    assert len(queries) <= 18
+    assert len(queries) == 14
+
+
+def test_a_waiting_row_costs_few_statements_and_estimates_no_wait(cup, pages, own):
+    cup.judged(cup.ravens, "Wrong answer")
+    pages.poll()
+    cup.sent(cup.ravens)
+
+    with CaptureQueriesContext(connection) as queries:
+        pages.poll(**AFTER_A_VERDICT)
+
+    assert "data-waiting" in own.own_parts["sent"]
+    assert len(queries) == 16
+    assert not any("lately AS" in query["sql"] for query in queries)
+
+
+def test_a_regular_poll_reads_the_markers_of_urgent_and_due_teams_together(cup, pages, monkeypatch):
+    monkeypatch.setattr(watch, "CHECK_SECONDS", (0, 0))
+    urgent, _due = pages.add("", cup.ravens), pages.add("", cup.otters)
+    pages.poll()
+
+    with CaptureQueriesContext(connection) as queries:
+        pages.poll(urgent={urgent.wanted})
+
+    assert sum("AS setup" in query["sql"] for query in queries) == 1
