@@ -22,7 +22,10 @@ SHARED_BATCH_SIZE = 5
 """New submissions wait for a thread that they share with earlier ones."""
 
 
-def in_batches[T](rows: QuerySet[Submission] | QuerySet[Job], change: Callable[[Batch], T]) -> Iterator[T]:
+def in_batches[T](
+    rows: QuerySet[Submission] | QuerySet[Job],
+    change: Callable[[Batch], T],
+) -> Iterator[T]:
     """Call `change` in a transaction for each batch, and yield its result after that transaction.
 
     The rows are chosen before any lock, so `change` must read again what it depends on.
@@ -33,7 +36,7 @@ def in_batches[T](rows: QuerySet[Submission] | QuerySet[Job], change: Callable[[
         found = list(ordered.values_list("id", "thread", "thread__key"))
     threads = {row: thread for row, thread, _ in found}
     is_shared = any(not key.startswith(OWN_THREAD) for _, _, key in found)
-    # The caller's transaction keeps all locks until its end, so small batches would only prolong it.
+    # The caller's transaction keeps all locks anyway, so small batches would only prolong it.
     size = SHARED_BATCH_SIZE if is_shared and not connection.in_atomic_block else BATCH_SIZE
     batches = deque(batched(threads, size, strict=False))
     while batches:

@@ -135,7 +135,13 @@ def give_up_missing(jobs: Iterable[UUID], *, by: str) -> int:
         lost = set(waiting.values_list("job", flat=True))
         waiting.update(missed_at=None)
         for job in lost:
-            batch[job].move(job, RecordType.REQUEUED, actor=by, cause=Cause.FILE_LOST, reason=LOST_FILE)
+            batch[job].move(
+                job,
+                RecordType.REQUEUED,
+                actor=by,
+                cause=Cause.FILE_LOST,
+                reason=LOST_FILE,
+            )
         write_batch(batch)
         return len(lost)
 

@@ -112,7 +112,11 @@ def open_job(
     )
 
 
-def next_attempts(submissions: Sequence[Submission], *, places: Sequence[int] = ()) -> list[Opening]:
+def next_attempts(
+    submissions: Sequence[Submission],
+    *,
+    places: Sequence[int] = (),
+) -> list[Opening]:
     """Count a further attempt for each of these locked submissions, and read what its job needs.
 
     Without `places`, the jobs get the next ones of the queue, in this order. The caller must

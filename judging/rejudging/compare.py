@@ -137,9 +137,11 @@ def overtaken(batch: Rejudging) -> set[UUID]:
     """Return the submissions of which a later verdict than this rejudging's counts already: applying changes nothing there."""
     judged = Result.objects.filter(job__in=batch.items.filter(job__isnull=False).values("job"), verdict__gt="")
     attempts = judged.values_list("submission").annotate(last=Max("attempt")).order_by()
-    last = dict(attempts.filter(last__lt=F("submission__attempts")).values_list("submission", "last"))
+    followed = attempts.filter(last__lt=F("submission__attempts"))
+    last = dict(followed.values_list("submission", "last"))
     found = Submission.objects.filter(id__in=last).values_list("id", Counting("id"))
-    return {submission for submission, counting in found if counting and counting.verdict and counting.number > last[submission]}
+    counting = {submission: one.number for submission, one in found if one and one.verdict}
+    return {submission for submission, number in counting.items() if number > last[submission]}
 
 
 def _last(runs: list[Verdict]) -> Verdict:

@@ -123,7 +123,7 @@ def _replace_batch(jobs: Batch, *, reason: str) -> int:
 
 
 def replace_waiting(batch: Batch, *, reason: str) -> None:
-    """Replace each submission's waiting attempts by a single new one, at the first one's place in the queue."""
+    """Replace each submission's waiting attempts by a single new one, at the first one's place."""
     if not batch:
         return
     rows = Submission.objects.in_bulk(batch)
@@ -157,8 +157,9 @@ def _pass_items_on(replaced: Mapping[UUID, list[UUID]]) -> None:
     items = {item.job: item for item in found}
     for heir, jobs in replaced.items():
         own = [items[job] for job in jobs if job in items]
-        # A submission's first verdict must not depend on whether a rejudging is applied or discarded.
-        # So the new attempt belongs to a rejudging, or is on hold, only if all replaced ones were.
+        # A submission's first verdict must not depend on whether a rejudging is applied or
+        # discarded. So the new attempt belongs to a rejudging, or is on hold, only if all replaced
+        # ones were.
         free = [item for item in own if not item.aside]
         continued = (free or own)[-1] if len(own) == len(jobs) else None
         for item in own:

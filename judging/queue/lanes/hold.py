@@ -42,7 +42,7 @@ def end_hold(lane: Lane, *, version: UUID, may_wait: bool) -> None:
 
 
 def amend(props: Mapping[UUID, str], *, reason: str) -> None:
-    """Replace the `props` of these held submissions, except for those that a runner has had already."""
+    """Replace the `props` of these held submissions, unless a runner has had them."""
     was_leased = Exists(Job.objects.filter(submission=OuterRef("id"), fence__gt=0))
     unseen = Submission.objects.filter(~was_leased, deleted_at=None)
 
@@ -51,7 +51,13 @@ def amend(props: Mapping[UUID, str], *, reason: str) -> None:
         for row in rows:
             row.props = props[row.id]
             digest = hashlib.sha256(f"{row.salt}{row.props}".encode()).hexdigest()
-            batch[row.id].record_for_submission(row.id, RecordType.AMENDED, actor="system", props=digest, reason=reason)
+            batch[row.id].record_for_submission(
+                row.id,
+                RecordType.AMENDED,
+                actor="system",
+                props=digest,
+                reason=reason,
+            )
         write_batch(batch)
         update_each(rows, ["props"])
         # This lets a trigger work out again what each thread's next job needs of a runner.
