@@ -43,5 +43,6 @@ def actions(address: str, size: Size) -> Iterator[Figure]:
 
 
 def _figure(case: str, cost: Cost) -> Figure:
-    note = f"{cost.statements} statements, holds up a submission for {cost.longest_hold * 1000:.0f} ms"
+    held = cost.longest_hold * 1000
+    note = f"{cost.statements} statements, holds up a submission for {held:.0f} ms"
     return Figure("actions", case, "s", Spread.of([cost.seconds]), None, cost.seconds, note=note)

@@ -1,6 +1,6 @@
 """Measure an action's processor time and statements, and for how long it holds up a submission.
 
-After each statement that may take a lock, a second connection tries the locks that submissions take.
+After each statement that may take a lock, a second connection tries the submissions' locks.
 All times are processor times without those tries, so a busy machine hardly changes them.
 """
 

@@ -17,6 +17,7 @@ from django.core.files.storage import default_storage
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import call_command
 from django.db import connection
+from django.db.models import QuerySet
 from structlog.testing import capture_logs
 
 from config.shared.database import database_now
@@ -92,7 +93,8 @@ def held_work(trial: TrialRun) -> Actions:
     problem = trial.problems[0]
     choose_for(trial.contest.id)
     Choices(trial.contest).choose({"python3": "3.11"})
-    # Each submission to a held problem would have it reviewed, which takes long. The new version holds it.
+    # Each submission to a held problem would have it reviewed, which takes long.
+    # The new version holds it again.
     Lane.objects.update(hold="")
     trial.send(trial.size, [problem])
     with one_transaction():
@@ -177,7 +179,13 @@ def ending(trial: TrialRun) -> Actions:
     row.update(grain=Grain.CONTESTANT)
     yield (
         "Move the end, and count a late submission of every other team",
-        partial(trial.dialog, "contests_activity_change_times", contest, length="5:00", count_late="on"),
+        partial(
+            trial.dialog,
+            "contests_activity_change_times",
+            contest,
+            length="5:00",
+            count_late="on",
+        ),
     )
     row.update(grain=contest.grain)
     assert not Submission.objects.filter(excluded_at__isnull=False).exists()
@@ -200,7 +208,8 @@ def waiting_work(trial: TrialRun) -> Actions:
     assert not misses().exists()
 
     _lose_sources(trial)
-    yield "Give up those jobs when their files are lost", partial(trial.dialog, "judging_job_give_up_missing")
+    give_up = partial(trial.dialog, "judging_job_give_up_missing")
+    yield "Give up those jobs when their files are lost", give_up
     assert not _open_jobs(trial).exists()
 
     trial.send(trial.size, trial.problems)
@@ -208,21 +217,25 @@ def waiting_work(trial: TrialRun) -> Actions:
     yield "Pause a pool", partial(trial.dialog, "runners_pool_pause", pool)
     trial.dialog("runners_pool_resume_pool", pool)
     half = trial.runners[: len(trial.runners) // 2]
-    yield "Reserve half of the runners", partial(trial.dialog, "contests_activity_reserve", contest, runners=half)
+    reserve = partial(trial.dialog, "contests_activity_reserve", contest, runners=half)
+    yield "Reserve half of the runners", reserve
 
 
 def teams(trial: TrialRun) -> Actions:
     contest, first = trial.contest, trial.problems[0]
     problem = assign(first.round, first.problem, slug="hidden")
     due_at = database_now() + timedelta(days=9)
-    MissedProblem.objects.bulk_create(MissedProblem(team=team, assignment=problem, due_at=due_at) for team in trial.teams)
+    missed = [MissedProblem(team=team, assignment=problem, due_at=due_at) for team in trial.teams]
+    MissedProblem.objects.bulk_create(missed)
     yield (
         "Let all teams' points stand at a problem that was hidden",
         partial(trial.dialog, "contests_assignment_let_points_stand", problem),
     )
 
-    accounts = User.objects.bulk_create(User(username=f"{trial.name}-joined-{number}") for number in range(trial.size))
-    JoinRequest.objects.bulk_create(JoinRequest(activity=contest, user=one, name=one.username) for one in accounts)
+    names = [f"{trial.name}-joined-{number}" for number in range(trial.size)]
+    accounts = User.objects.bulk_create(User(username=name) for name in names)
+    requests = [JoinRequest(activity=contest, user=one, name=one.username) for one in accounts]
+    JoinRequest.objects.bulk_create(requests)
     yield "Let in as many teams again", partial(trial.dialog, "contests_activity_admit", contest)
     assert len(trial.teams) == 2 * trial.size
 
@@ -236,7 +249,7 @@ def deleting(trial: TrialRun) -> Actions:
     assert not StoredFile.objects.filter(uploaded_by__isnull=False).exists()
 
 
-def _open_jobs(trial: TrialRun):
+def _open_jobs(trial: TrialRun) -> QuerySet[Job]:
     return Job.objects.filter(state__in=OPEN, lane__assignment__round__activity=trial.contest)
 
 
@@ -258,13 +271,14 @@ def _lose_sources(trial: TrialRun) -> dict[str, bytes]:
         while job := trial.claim():
             # The jury's solutions are being tried again too.
             if not set_aside_if_missing(job.id, token=job.token, runner=job.runner):
-                queue.report(job.id, queue.Report(verdict="Accepted"), token=job.token, runner=job.runner)
+                report = queue.Report(verdict="Accepted")
+                queue.report(job.id, report, token=job.token, runner=job.runner)
     assert misses().count() == trial.size
     return contents
 
 
 def _run_tasks() -> None:
-    """Do the worker's tasks in this process, because the statements of a fork could not be counted."""
+    """Do the worker's tasks in this process, where their statements can be counted."""
     worker = result_of(app().job_manager.register_worker())
     with mock.patch.object(limits, "_run_apart", lambda function, _limits: function()):
         while task := attempts.take(list(Queue), worker=worker):

@@ -38,7 +38,14 @@ MACHINE = {
 class TrialRun:
     """It begins without teams and problems, because importing them is measured too."""
 
-    def __init__(self, name: str, client: Client, *, teams: int, grain: Grain = Grain.SUBMISSION) -> None:
+    def __init__(
+        self,
+        name: str,
+        client: Client,
+        *,
+        teams: int,
+        grain: Grain = Grain.SUBMISSION,
+    ) -> None:
         self.name, self.client, self.size = name, client, teams
         self.organization = Organization.objects.create(slug=name, name=name)
         self.contest = self.new_contest(name, opens_in=-HOUR, grain=grain)
@@ -98,13 +105,18 @@ class TrialRun:
         return content.getvalue()
 
     def send(self, submissions: int, problems: Sequence[Assignment], *, late: bool = False) -> None:
-        """Let the teams submit in turn, each time a source of its own. This skips the contest's checks."""
+        """Let the teams submit in turn, past the contest's checks. Each source is new."""
         teams, versions = self.teams, present_versions(problems)
         for number in islice(self._sent, submissions):
             turn, place = divmod(number, len(teams))
             team, problem = teams[place], problems[(turn + place) % len(problems)]
             program = f"print({number})  # {self.name}".encode()
-            stored = files.store([program], name="a.py", uploaded_by=team.id, most_bytes=len(program))
+            stored = files.store(
+                [program],
+                name="a.py",
+                uploaded_by=team.id,
+                most_bytes=len(program),
+            )
             is_in_order = self.contest.grain == Grain.CONTESTANT
             new = queue.NewSubmission(
                 lane=problem.lane_id,
