@@ -99,14 +99,14 @@ def judging(_address: str, size: Size) -> Iterator[Figure]:
     """Judge the usual submissions, and weigh those in C++ into one figure."""
     mix = []
     for work, times in _measured(WORKLOADS, size):
-        yield from _figures_of(work, times)
+        yield from _figures_of("judging", work, times)
         if work.share:
             mix.append((work.share, times))
     if mix:
         yield from _mix_figures(mix)
 
 
-def _figures_of(work: Workload, times: Times) -> Iterator[Figure]:
+def _figures_of(scenario: str, work: Workload, times: Times) -> Iterator[Figure]:
     """Compare with bare and with DMOJ's judge. A language has its target in one of the two."""
     theirs = times.spread("dmoj")
     # An installed judge without a time cannot run the language.
@@ -116,16 +116,17 @@ def _figures_of(work: Workload, times: Times) -> Iterator[Figure]:
     most_of_bare, most_of_dmoj = work.most, work.most_of_dmoj
     if work.may_be_near_bare and is_out_of_reach:
         most_of_bare, most_of_dmoj = NEAR_BARE, None
-    yield times.figure("judging", work.name, "ours", "bare", most_of_bare)
+    yield times.figure(scenario, work.name, "ours", "bare", most_of_bare)
     if theirs:
         case = f"{work.name}, against DMOJ's judge"
-        yield _compared(case, times.spread("ours"), theirs, most=most_of_dmoj)
+        ours = times.spread("ours")
+        yield Figure(scenario, case, "s", ours, theirs, ratio(ours, theirs), most=most_of_dmoj)
 
 
 def rarer_judging(_address: str, size: Size) -> Iterator[Figure]:
-    """Judge problems with a checker, a dialogue or a large input."""
+    """Judge problems with a checker, a dialogue, many floats or large inputs."""
     for work, times in _measured(RARER_WORKLOADS, size):
-        yield times.figure("rarer-judging", work.name, "ours", "bare", work.most)
+        yield from _figures_of("rarer-judging", work, times)
 
 
 def _mix_figures(mix: Sequence[tuple[int, Times]]) -> Iterator[Figure]:

@@ -184,10 +184,10 @@ WORKLOADS = (
     _language("TypeScript", "typescript", "typescript"),
     _language("Go", "go", "go"),
     _language("Rust", "rust", "rust"),
-    Workload("C++, 2,000,000 floats", "cpp", ROOTS, _roots, "validator_flags: float_tolerance 1e-6", most=0.9, dmoj_checker="floats"),
-    Workload("C++, 200 MB of tests", "cpp", SUM, _many_large, dmoj_checker="standard"),
 )
 RARER_WORKLOADS = (
+    Workload("C++, 2,000,000 floats", "cpp", ROOTS, _roots, "validator_flags: float_tolerance 1e-6", most=0.9, dmoj_checker="floats"),
+    Workload("C++, 200 MB of tests", "cpp", SUM, _many_large, dmoj_checker="standard"),
     Workload("C++, sorting with a checker", "cpp", SORT["cpp"], _sorting, "validation: custom", CHECKER),
     Workload("C++, a dialogue of 100,000 rounds", "cpp", DOUBLE, _rounds, "validation: custom interactive", INTERACTOR),
     Workload("C++, an input of 100 MB", "cpp", SUM, _large),
