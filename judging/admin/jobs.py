@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable
 from typing import Any
+from uuid import UUID
 
 from django.contrib import admin
 from django.contrib.admin import ActionLocation
@@ -36,6 +37,7 @@ from judging.markup.json_preview import document
 from judging.models import Job, LeaseToken
 from judging.models.job_times import judged_at
 from judging.models.submissions import is_private
+from judging.queue.cancel import Cancelled, cancel_all, over_already
 from judging.rules.states import Cause, JobState
 from judging.rules.wording import reworded
 from runners.models import Runner
@@ -58,6 +60,17 @@ class EndLeaseMixin(ActionForm):
 
 class CancelJobForm(EndLeaseMixin, ReasonForm):
     """Ask why a job is cancelled: its submission is left without a verdict."""
+
+    def get_refusal_of(self, obj: Job) -> str:
+        return "" if is_open(obj) else over_already(obj.state)
+
+
+def _fate(job: UUID, cancelled: Cancelled) -> str:
+    if job not in cancelled:
+        return "The job was not cancelled, because it has just ended."
+    if cancelled[job]:
+        return "The job was cancelled. The submission waits again as before."
+    return "The job was cancelled."
 
 
 class ReturnJobForm(EndLeaseMixin, ConfirmSummaryMixin, NoteForm):
@@ -190,10 +203,17 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
             "waiting attempt, the submission waits again as before.",
             form_submit_text="Cancel these jobs",
         ),
+        takes_list=True,
     )
-    def cancel(self, request: HttpRequest, job: Job, form: CancelJobForm) -> str:
-        instead = queue.cancel(job.id, by=actor(request), note=form.cleaned_data["reason"])
-        return "The job was cancelled. The submission waits again as before." if instead else "The job was cancelled."
+    def cancel(self, request: HttpRequest, jobs: list[Job], form: CancelJobForm) -> list[str]:
+        by, note = actor(request), form.cleaned_data["reason"]
+        first, *others = ids = [job.id for job in jobs]
+        if not others:
+            # For a single job, a refusal names its cause.
+            instead = queue.cancel(first, by=by, note=note)
+            return [_fate(first, {first: instead})]
+        cancelled = cancel_all(ids, by=by, note=note)
+        return [_fate(job, cancelled) for job in ids]
 
     @dialog_action(
         description="Return to the queue",

@@ -1,5 +1,6 @@
 """Let an operator end an open job. Its runner can then no longer report."""
 
+from collections import ChainMap
 from collections.abc import Collection
 from uuid import UUID
 
@@ -9,7 +10,6 @@ from judging.errors import JobStateWrong
 from judging.models import Job, RejudgingItem, RejudgingState, Submission
 from judging.models.carried import was_carried_over
 from judging.models.counting import counting_attempt
-from judging.notify import Judged, announce
 from judging.queue.in_batches import Batch, in_batches, open_jobs, write_batch
 from judging.queue.lock import LockedThread, lock_job
 from judging.queue.submit import open_job
@@ -17,6 +17,9 @@ from judging.rules.states import OPEN, Priority, RecordType
 from judging.text import storable
 from judging.transactions import one_transaction
 from runners.keys import new_id
+
+Cancelled = dict[UUID, UUID | None]
+"""The ids of cancelled jobs, each with the attempt that was opened in its place, if any."""
 
 
 def cancel(job: UUID, *, by: str, reason: str = "", note: str = "") -> UUID | None:
@@ -30,35 +33,41 @@ def cancel(job: UUID, *, by: str, reason: str = "", note: str = "") -> UUID | No
         locked = lock_job(job)
         row = locked.jobs[job]
         if row.state not in OPEN:
-            raise JobStateWrong(f"This job is {row.state} already; one that is over never changes.")
+            raise JobStateWrong(over_already(row.state))
         if row.waiting_outcome is not None:
             raise JobStateWrong("The output of this job has arrived; it is being turned into a result.")
-        noted = {"note": storable(note)} if note else {}
-        locked.move(job, RecordType.CANCELLED, actor=by, reason=storable(reason) or "cancelled", **noted)
+        _record(locked, job, by=by, reason=reason, note=note)
         instead = _put_back(locked, job, by=by)
         locked.write()
-        announce(Judged(row.submission))
     return instead
 
 
-def cancel_all(jobs: Collection[UUID], *, by: str, reason: str) -> int:
-    """Cancel those of these jobs that `cancel` would not refuse, and return their number."""
+def over_already(state: str) -> str:
+    """Return the refusal for a job that is finished."""
+    return f"This job is {state} already; one that is over never changes."
 
-    def cancel_batch(batch: Batch) -> int:
+
+def cancel_all(jobs: Collection[UUID], *, by: str, reason: str = "", note: str = "") -> Cancelled:
+    """Cancel those of these jobs that `cancel` would not refuse."""
+
+    def cancel_batch(batch: Batch) -> Cancelled:
         threads = [locked.thread.id for locked in batch.values()]
         replaced = Job.objects.filter(thread__in=threads, replaced_by__in=batch)
         heirs = set(replaced.values_list("replaced_by", flat=True))
-        cancelled = 0
+        cancelled: Cancelled = {}
         for locked, row in open_jobs(batch):
             if row.waiting_outcome is None:
-                locked.move(row.id, RecordType.CANCELLED, actor=by, reason=storable(reason))
-                cancelled += 1
-                if row.id in heirs:
-                    _put_back(locked, row.id, by=by)
+                _record(locked, row.id, by=by, reason=reason, note=note)
+                cancelled[row.id] = _put_back(locked, row.id, by=by) if row.id in heirs else None
         write_batch(batch)
         return cancelled
 
-    return sum(in_batches(Job.objects.filter(id__in=jobs), cancel_batch))
+    return dict(ChainMap(*in_batches(Job.objects.filter(id__in=jobs), cancel_batch)))
+
+
+def _record(locked: LockedThread, job: UUID, *, by: str, reason: str, note: str) -> None:
+    noted = {"note": storable(note)} if note else {}
+    locked.move(job, RecordType.CANCELLED, actor=by, reason=storable(reason) or "cancelled", **noted)
 
 
 def _put_back(locked: LockedThread, job: UUID, *, by: str) -> UUID | None:

@@ -1,7 +1,6 @@
 """Apply an action to many items, so that one failing item does not stop the others."""
 
 from collections.abc import Callable, Iterable, Sequence
-from functools import partial
 from itertools import batched
 from uuid import UUID
 
@@ -67,4 +66,4 @@ def batches_safely[T](items: Sequence[T], act: Callable[[Sequence[T]], int], *, 
 
 def cancel_safely(jobs: Sequence[UUID], *, by: str, reason: str, of: str) -> int:
     """Cancel the jobs that have not ended meanwhile, and return their number."""
-    return batches_safely(jobs, partial(cancel_all, by=by, reason=reason), of=of)
+    return batches_safely(jobs, lambda some: len(cancel_all(some, by=by, reason=reason)), of=of)

@@ -100,7 +100,8 @@ def _skip_unfit(batch: Verification) -> int:
 def _skip(item: VerificationItem) -> bool:
     """Cancel an item's job. The next step finds the job ended, and gives the item its reason."""
     assert item.job is not None
-    return cancel_all([item.job], by=item.verification.by, reason=no_runner_has(item.language)) == 1
+    reason = no_runner_has(item.language)
+    return item.job in cancel_all([item.job], by=item.verification.by, reason=reason)
 
 
 def _judged(batch: Verification) -> QuerySet[VerificationItem, int]:

@@ -5,6 +5,8 @@ from datetime import timedelta
 
 import pytest
 from django.contrib.admin.models import LogEntry
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import timezone
 
@@ -153,6 +155,19 @@ def test_many_jobs_are_cancelled_by_one_form_and_those_that_refuse_say_so(client
     assert Job.objects.get(id=waiting).state == "cancelled"
     assert Job.objects.get(id=finished).state == "completed"
     assert any("one that is over never changes" in each for each in told(client))
+
+
+def test_eight_jobs_are_cancelled_by_as_many_statements_as_two(client, one_problem):
+    costs = []
+    for count in (2, 8):
+        jobs = [one_problem.submit().job for _ in range(count)]
+        chosen = {"action": "cancel_many", "_selected_action": jobs}
+        with CaptureQueriesContext(connection) as statements:
+            client.post(JOBS, chosen | {"confirmed": "1", "reason": "wrong tests"})
+        assert Job.objects.filter(id__in=jobs, state="cancelled").count() == count
+        costs.append(len(statements))
+
+    assert costs[1] <= costs[0]
 
 
 def test_asking_about_many_does_nothing_yet(client):

@@ -54,7 +54,7 @@ def jobs_of(author):
 
 
 def cancel(author):
-    return cancel_all(jobs_of(author), by=OPERATOR, reason="Over")
+    return len(cancel_all(jobs_of(author), by=OPERATOR, reason="Over"))
 
 
 def prioritise(author):
