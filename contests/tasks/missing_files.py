@@ -12,9 +12,8 @@ from typing import Any
 from contests.tasks.tables import rows
 from judging.alerts import Miss
 from judging.errors import Refusal
-from judging.files.blobs import is_whole
+from judging.files.blobs import is_whole, kept_files
 from judging.files.presence import this_server, why_away
-from judging.models import StoredFile
 
 PAUSE = timedelta(seconds=15)
 GIVEN_UP = "One of its files is missing on the server, and an operator has given the work up."
@@ -59,7 +58,7 @@ def waiting_for_files(job: int | None, notes: Mapping[str, Any]) -> Iterator[Non
 
 def _require_whole(name: str) -> None:
     """A file without a row was removed on purpose, and will not come back."""
-    file = StoredFile.objects.filter(sha256=name.rpartition("/")[2]).first()
+    file = kept_files().filter(sha256=name.rpartition("/")[2]).first()
     if file and not is_whole(file):
         raise MustWait(name)
 

@@ -28,6 +28,7 @@ SELECT written.* FROM jsonb_array_elements(%s::jsonb) a, LATERAL judge_write(
     (a->>5)::uuid, (a->>6)::integer, (a->>7)::timestamptz, (a->>8)::bigint, (a->>9)::uuid,
     a->10, a->11, a->12, a->13, a->14) written
 """
+"""Each element of the array lists one outcome's `arguments`, in their order."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,7 +136,8 @@ def append_all(outcomes: Sequence[Outcome]) -> list[Route]:
 
     Return the routes of newly claimable work.
     """
-    calls = [[*plain, *documents] for plain, documents in map(Outcome.arguments, outcomes)]
+    arguments = [outcome.arguments() for outcome in outcomes]
+    calls = [[*plain, *documents] for plain, documents in arguments]
     routes = _run(_WRITE_EACH, [json.dumps(calls, default=_as_text)])
     return [route for route in routes if route is not None]
 

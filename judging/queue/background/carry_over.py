@@ -134,6 +134,7 @@ def replace_waiting(batch: Batch, *, reason: str) -> None:
     for submission, attempts, opening in zip(submissions, waiting, openings, strict=True):
         locked, heir = batch[submission.id], new_id()
         replaced[heir] = [attempt.id for attempt in attempts]
+        # An earlier new attempt in this thread may have raised its priority.
         first = locked.jobs[attempts[0].id]
         for attempt in attempts:
             locked.move(attempt.id, RecordType.SUPERSEDED, actor="system", by=str(heir))
@@ -161,7 +162,9 @@ def _pass_items_on(replaced: Mapping[UUID, list[UUID]]) -> None:
         # discarded. So the new attempt belongs to a rejudging, or is on hold, only if all replaced
         # ones were.
         free = [item for item in own if not item.aside]
-        continued = (free or own)[-1] if len(own) == len(jobs) else None
+        all_belong = len(own) == len(jobs)
+        candidates = free or own
+        continued = candidates[-1] if all_belong else None
         for item in own:
             if item is continued:
                 item.job = heir

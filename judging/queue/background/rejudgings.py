@@ -178,7 +178,8 @@ def _end_some(batch: Rejudging, most: int) -> int:
     job_state = Subquery(Job.objects.filter(id=OuterRef("job")).values("state"))
     due = batch.items.alias(job_state=job_state).filter(job_state__in=states)
     with one_read():
-        jobs = list(filter(None, due.values_list("job", flat=True)[:most]))
+        found = due.values_list("job", flat=True)[:most]
+        jobs = [job for job in found if job]
     by, reason = batch.settled_by or batch.by, "the rejudging was cancelled"
     cancel_safely(jobs, by=by, reason=reason, of="rejudging")
     if not jobs:
