@@ -145,3 +145,13 @@ def test_only_programs_that_java_runs_have_one(sandbox, installations, tmp_path,
     having = {language.id for language in languages if compiler.start_archive(language, never)}
 
     assert having == {"java", "kotlin"} & installations.languages.keys()
+
+
+def test_a_runner_without_a_sandbox_names_it_where_it_lies(unsafe_jobs, making):
+    making(f"echo classes > {NAME}")
+    source = """public class Main { public static void main(String[] a) throws Exception {
+        String option = ProcessHandle.current().info().arguments().get()[0];
+        System.out.print(java.nio.file.Files.readString(java.nio.file.Path.of(option.split("=")[1])));
+    } }"""
+
+    assert unsafe_jobs.verdict(number_problem(time_s=10, answer="classes\n"), source, "java") == "Accepted"
