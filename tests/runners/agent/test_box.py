@@ -278,6 +278,16 @@ print(os.get_blocking(1), os.get_blocking(2))"""
     assert run(code).text == "True True\n"
 
 
+def test_a_program_gets_no_lease_even_on_its_own_file(run):
+    code = """import fcntl
+try:
+    fcntl.fcntl(open("own", "w"), fcntl.F_SETLEASE, fcntl.F_WRLCK)
+except OSError as error:
+    print(error.errno)"""
+
+    assert run(code).text == f"{errno.EPERM}\n"
+
+
 @pytest.mark.each_user
 def test_a_daemon_that_left_its_session_dies_with_the_run(run):
     code = """import os, time
