@@ -57,7 +57,7 @@ def parser() -> argparse.ArgumentParser:
     run = commands.add_parser("run", help="claim jobs from a server and judge them")
     run.set_defaults(command=_run)
     run.add_argument("--server", required=True, metavar="URL")
-    run.add_argument("--state", required=True, type=Path, metavar="DIR", help="this runner's key, spool and cache; one agent each")
+    run.add_argument("--state", required=True, type=_absolute, metavar="DIR", help="this runner's key, spool and cache; one agent each")
     run.add_argument("--name", default=socket.gethostname()[:128])
     run.add_argument("--tags", action="append", default=[], metavar="A,B", help="pools, for the first registration only; can be repeated")
     run.add_argument("--fleet-token", type=Path, metavar="FILE", help="join the fleet whose token is in this file, without approval")
@@ -77,7 +77,7 @@ def parser() -> argparse.ArgumentParser:
     run.add_argument("--channel-key", type=Path, metavar="FILE", help="where --transport channel finds the key an operator made")
     run.add_argument("--lease-seconds", type=int, default=90, metavar="N", help=f"{MIN_LEASE_S} to {MAX_LEASE_S}")
     run.add_argument("--wait-seconds", type=int, default=25, metavar="N", help="how long a claim waits for work")
-    run.add_argument("--cache", type=Path, metavar="DIR", help="may be shared by agents of one user")
+    run.add_argument("--cache", type=_absolute, metavar="DIR", help="may be shared by agents of one user")
     run.add_argument("--cache-bytes", type=int, default=CAPACITY, metavar="N")
     run.add_argument(
         "--judge",
@@ -184,6 +184,11 @@ def _target(text: str) -> str:
     if not re.fullmatch(r".+:\w+", text):
         raise Unavailable(f"{text} names no function", "write it like riddle.py:judge or judges.riddle:judge")
     return text
+
+
+def _absolute(text: str) -> Path:
+    """Return a path that also holds for the process that starts boxes, which works in `/`."""
+    return Path(text).absolute()
 
 
 def _seconds(text: str) -> int:

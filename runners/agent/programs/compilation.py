@@ -136,6 +136,9 @@ class Built:
     is_doubtful: bool = False
     """True if the compiler failed in a way that something outside it could have caused."""
 
+    was_disturbed: bool = False
+    """True if it was killed or sat idle, and so did not refuse the source."""
+
 
 @dataclass(frozen=True, slots=True)
 class Source:
@@ -269,7 +272,8 @@ def run_compiler(box: Box, command: Command, language: Language, source: Source,
     with holding(outcome.stdout):
         log = _log(outcome)
         if outcome.ended is not Ended.EXITED or outcome.status != 0:
-            return Built(None, log, is_doubtful=outcome.is_doubtful)
+            was_disturbed = outcome.was_killed or outcome.ended is Ended.IDLE
+            return Built(None, log, is_doubtful=outcome.is_doubtful, was_disturbed=was_disturbed)
         return _built(language, source, outcome.kept, log)
 
 

@@ -2,18 +2,21 @@
 
 All teams' programs get the same file, so they see it through a read-only mount. A sealed copy would
 belong to them on a runner that is not root, and they could leave each other notes in its attributes.
+
+The archive changes identity hashes, and so the order of some hash tables. So does one without linking.
 """
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from pathlib import Path, PurePosixPath
 
 from runners.agent.programs.compilation import ProgramCommand
+from runners.agent.programs.manifest import Manifest
 from runners.agent.programs.precompiled import NAME, Maker
 from runners.agent.rules.languages import Language, memory_sizes
 from runners.agent.rules.mounts import Mount
 
-PLACE = Path("/opt/java-start.jsa")
-"""Its path in the sandbox."""
+PLACE = Path("/java-start.jsa")
+"""Its path in the sandbox. Any folder could be one that a language `sees`, and so be read-only."""
 
 FLAGS = (
     # Java would print on standard output why it cannot use an archive.
@@ -88,6 +91,14 @@ class StartArchive(Maker):
 START_ARCHIVE = StartArchive()
 
 
+@dataclass(frozen=True, slots=True)
+class HeldArchive:
+    """An archive in the cache, and the manifest that tells whether it is still whole."""
+
+    mount: Mount
+    manifest: Manifest
+
+
 def runtime_as_compiler(language: Language) -> Language | None:
     """Return the language whose compiler makes this one's archive, or None if Java does not run it."""
     runtime = language.run[0]
@@ -95,7 +106,13 @@ def runtime_as_compiler(language: Language) -> Language | None:
         return None
     sizes = memory_sizes(SAMPLE_MEMORY)
     options = (option.format(**sizes) for option in language.run_options)
-    return replace(language, extensions=(".java",), compile=(runtime, *options), finds_others=True)
+    return replace(
+        language,
+        extensions=(".java",),
+        compile=(runtime, *options),
+        # The script names the sample, so the command has no `{source}` for others to follow.
+        finds_others=True,
+    )
 
 
 def starting_from(archive: Mount, command: ProgramCommand, *, heap: int) -> ProgramCommand:

@@ -4,13 +4,15 @@ Times are the same for all: an assignment that wants to give a slow language mor
 `overrideLimits`.
 """
 
-import itertools
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
 SEARCHED = "/usr/local/bin:/usr/bin:/bin:/usr/local/go/bin"
+BEFORE_PROGRAM = ("-cp", "-classpath", "-jar")
+"""With these options, Java is told where the program is."""
+
 NEWER_GCC = "/opt/gcc*"
 """The usual place for a GCC that is newer than the system's. Other languages link with it, so every program sees it."""
 SEEN_INSIDE = ("/usr/", NEWER_GCC)
@@ -79,12 +81,13 @@ class Language:
     @property
     def run_options(self) -> tuple[str, ...]:
         """The words of `run` between the runtime and the program."""
-
-        def is_option(word: str) -> bool:
-            names_program = word in {"-cp", "-classpath", "-jar"} or re.search("{(program|main)}", word)
-            return not names_program
-
-        return tuple(itertools.takewhile(is_option, self.run[1:]))
+        options = []
+        for word in self.run[1:]:
+            is_program = "{program}" in word or "{main}" in word
+            if is_program or word in BEFORE_PROGRAM:
+                break
+            options.append(word)
+        return tuple(options)
 
     def is_called(self, name: str) -> bool:
         """Return True if this is one of its own names; its family's is not."""

@@ -4,24 +4,31 @@ import contextlib
 import shutil
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
+from runners.agent import cli
+from runners.agent.errors import InfrastructureFailure, OutOfRoom
+from runners.agent.jobs.generate import kind as generating
 from runners.agent.machine.compilers import Compilers
 from runners.agent.programs.cache import Cache
-from runners.agent.programs.compilation import Source
+from runners.agent.programs.compilation import Built, Program, Source
 from runners.agent.programs.compiler import Compiler
 from runners.agent.programs.executor import Executor
 from runners.agent.programs.precompiled import NAME
 from runners.agent.programs.start_archive import PLACE, START_ARCHIVE
 from runners.agent.programs.tools import Tools
+from runners.agent.programs.trial_program import LIMITS
 from runners.agent.rules.installations import Installations
-from runners.agent.rules.judgement import RunLimits
+from runners.agent.rules.judgement import RunLimits, Submission
 from runners.agent.rules.language_table import find_language
 from runners.agent.rules.mounts import Mount
+from runners.agent.sandbox import Command, bwrap
 from runners.agent.sandbox.memfd import Blob
 from tests.runners.agent.jobs import number_problem
 from tests.support.harness import needs
+from tests.support.harness.patience import until
 from tests.support.runner.judging import Ran, never
 
 pytestmark = pytest.mark.sandbox
@@ -61,6 +68,16 @@ def making(monkeypatch):
     return instead
 
 
+def archive_of(compiler, language=JAVA):
+    with contextlib.ExitStack() as stack:
+        held = compiler.start_archive(language, never, stack)
+    return held and held.mount
+
+
+def archives_in(cache):
+    return list(cache.root.glob(f"entries/*/{NAME}"))
+
+
 def run(executor, program, *, memory=256 << 20):
     command = executor.command(program, RunLimits(10_000, memory, 1 << 20))
     return Ran(executor.tools.sandbox.run(command, never))
@@ -69,7 +86,7 @@ def run(executor, program, *, memory=256 << 20):
 @pytest.mark.each_user
 def test_a_program_prints_the_same_with_a_fit_an_unfit_and_no_archive(executor, tmp_path):
     compiler = executor.tools.compiler
-    archive = compiler.start_archive(JAVA, never)
+    archive = archive_of(compiler)
     with contextlib.closing(Blob.of((CURIOUS % PLACE).encode())) as text:
         plain = compiler.build(JAVA, Source("Main.java", {"Main.java": text}), never).program
     whole = Path(archive.source).read_bytes()
@@ -104,22 +121,103 @@ def test_the_first_job_has_the_archive_and_begins_anew_if_that_is_damaged(jobs, 
     monkeypatch.setattr(Executor, "command", noted)
 
     assert jobs.verdict(number_problem(time_s=10), ECHO, "java", pause=damage_once) == "Accepted"
-    assert [one.mounts[-1].target for one in commands] == [str(PLACE)] * 6
+    assert [one.mounts[-1].target for one in commands] == [str(PLACE)] * 5
+    # The second test ran with the damaged archive, and nobody has heard of it.
+    assert (len(jobs.told), len(times)) == (1 + 3, 2)
+
+
+def test_a_job_that_fails_for_a_deleted_archive_begins_anew(jobs, making, monkeypatch):
+    times = making(f"echo classes > {NAME}")
+    command = Executor.command
+
+    def after_deleting(*arguments):
+        if len(times) == 1:
+            archives_in(jobs.tools.cache)[0].unlink()
+        return command(*arguments)
+
+    monkeypatch.setattr(Executor, "command", after_deleting)
+
+    assert jobs.verdict(number_problem(time_s=10, answer="1\n"), ECHO, "java") == "Accepted"
     assert len(times) == 2
+
+
+def test_it_cannot_be_evicted_until_its_job_ends(executor, making, monkeypatch):
+    making(f"echo classes > {NAME}")
+    monkeypatch.setattr(Compiler, "build_once", Mock(return_value=Built(Program(JAVA, {}, ""), "")))
+    cache = executor.tools.cache
+
+    with executor.holding_archives(), contextlib.closing(Blob.of(ECHO.encode())) as source:
+        executor.compile(JAVA, Submission(source, "Main.java", "java"))
+        (archive,) = archives_in(cache)
+        cache.remove([archive.parent.name])
+        assert archive.exists()
+
+    cache.remove([archive.parent.name])
+    assert not archive.exists()
+
+
+def test_a_generating_job_takes_none(executor, making, monkeypatch):
+    times = making(f"echo classes > {NAME}")
+    build = Mock(return_value=Built(Program(JAVA, {}, ""), ""))
+    monkeypatch.setattr(Compiler, "build_once", build)
+
+    def generate(*_):
+        with contextlib.closing(Blob.of(ECHO.encode())) as source:
+            executor.compile(JAVA, Submission(source, "Main.java", "java"))
+
+    package = contextlib.nullcontext((Mock(), Mock()))
+    monkeypatch.setattr(generating, "cached_package", Mock(return_value=package))
+    monkeypatch.setattr(generating, "generate_tests", generate)
+    generating.GeneratingKind().do(Mock(), executor)
+
+    assert (build.call_count, times) == (1, [])
+
+
+@pytest.mark.each_user
+def test_a_source_that_was_missing_can_be_mounted_when_it_is_back(sandbox, tmp_path, monkeypatch):
+    source = tmp_path / "archive"
+    source.write_text("classes\n")
+    mounts = (Mount.of(source, PLACE),)
+    # A language can see a whole top folder, which is then read-only.
+    command = Command(("/bin/cat", str(PLACE)), LIMITS, sees=("/opt",), mounts=mounts)
+
+    source.rename(tmp_path / "away")
+    with pytest.raises(InfrastructureFailure, match="the box did not start"):
+        sandbox.run(command, never)
+    (tmp_path / "away").rename(source)
+    assert Ran(sandbox.run(command, never)).text == "classes\n"
+
+    source.unlink()
+    sandbox.discard_prepared()
+    monkeypatch.setattr(bwrap, "UNUSED_S", 0)
+
+    def is_forgotten():
+        sandbox.close_unused()
+        return (command.sees, mounts) not in sandbox._starters
+
+    until(is_forgotten)
+
+
+def test_the_folders_of_a_runner_are_absolute(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+    asked = cli.parser().parse_args(["run", "--server", "url", "--state", "a", "--cache", "b"])
+
+    assert (asked.state, asked.cache) == (tmp_path / "a", tmp_path / "b")
 
 
 def test_it_is_made_once_and_again_after_a_patch(executor, making):
     times = making(f"echo classes > {NAME}")
     tools = executor.tools
     (installation,) = tools.installations.offered
-    first, second = (tools.compiler.start_archive(JAVA, never) for _ in range(2))
+    first, second = (archive_of(tools.compiler) for _ in range(2))
     assert (first, len(times)) == (second, 1)
 
     tools.installations.offered = (replace(installation, compiler="javac 25.0.99"),)
-    assert tools.compiler.start_archive(JAVA, never) != first
+    assert archive_of(tools.compiler) != first
 
     shutil.rmtree(tools.cache.root)
-    assert Path(tools.compiler.start_archive(JAVA, never).source).read_text() == "classes\n"
+    assert Path(archive_of(tools.compiler).source).read_text() == "classes\n"
 
 
 def test_a_java_that_cannot_make_one_is_asked_once_and_judges_without(jobs, making):
@@ -129,11 +227,47 @@ def test_a_java_that_cannot_make_one_is_asked_once_and_judges_without(jobs, maki
     assert len(times) == 1
 
 
-def test_an_idle_runner_makes_it_after_the_trial_of_the_language(executor, making, monkeypatch):
+def test_it_is_tried_again_after_a_passing_failure(executor, making, monkeypatch):
+    compiler = executor.tools.compiler
+    making("kill -KILL $$")
+    assert archive_of(compiler) is None
+
+    making(f"echo classes > {NAME}")
+    for error in (OutOfRoom("too little memory"), OSError("the disk is full")):
+        with monkeypatch.context() as patch:
+            patch.setattr(Compiler, "_make", Mock(side_effect=error))
+            assert archive_of(compiler) is None
+
+    assert archive_of(compiler)
+
+
+def test_kotlins_is_made_again_after_a_patch_of_java(sandbox, installations, tmp_path, making):
+    needs.languages("java", "kotlin")
+    making(f"echo classes > {NAME}")
+    kotlin = find_language("kotlin")
+    both = Installations((installations.of(kotlin), installations.of(JAVA)))
+    compiler = Compiler(sandbox, both, Cache(tmp_path).open())
+    before = archive_of(compiler, kotlin)
+
+    both.offered = (both.of(kotlin), replace(both.of(JAVA), compiler="javac 25.0.99"))
+
+    assert archive_of(compiler, kotlin).source != before.source
+
+
+def test_only_an_idle_runner_makes_it_after_the_trial_of_the_language(executor, making, monkeypatch):
     times = making(f"echo classes > {NAME}")
     monkeypatch.setattr(Executor, "prove", lambda *_: None)
 
-    assert Compilers(executor.tools).try_next_untried(never)
+    compilers = Compilers(executor.tools)
+    (installation,) = executor.tools.installations.offered
+    compilers.read_versions(never)
+
+    assert not compilers.is_broken(installation, JAVA, never)
+    assert times == []
+
+    assert compilers.try_next_untried(never)
+    assert len(times) == 1
+    assert archive_of(executor.tools.compiler)
     assert len(times) == 1
 
 
@@ -142,7 +276,7 @@ def test_only_programs_that_java_runs_have_one(sandbox, installations, tmp_path,
     compiler = Compiler(sandbox, installations, Cache(tmp_path).open())
     languages = installations.languages.values()
 
-    having = {language.id for language in languages if compiler.start_archive(language, never)}
+    having = {language.id for language in languages if archive_of(compiler, language)}
 
     assert having == {"java", "kotlin"} & installations.languages.keys()
 
