@@ -178,7 +178,6 @@ def judged(executor: Executor, work: Workload, folder: Path, size: Size) -> Time
     )
     package = KINDS[TYPE].read(_package(work, folder / "package", size), ())
     _precompile(executor, bare.language, work.source)
-    executor.tools.compiler.start_archive(bare.language, bool)
     Job(executor.tools, work, package.root, bare.name).prepare()
     interactor = None
     if package.metadata.interactive:

@@ -94,19 +94,14 @@ class JobKinds:
         if kind.begins_at_once:
             job.began()
         try:
-            report = _attempt(kind, job, executor)
+            report = kind.do(job, executor)
         except Damaged:
-            # The cache has mended itself by now, or does when the entry is next taken.
+            # The cache has mended itself by now.
             job.attachments.clear()
             executor.repeat.allow()
-            report = _attempt(kind, job, executor)
+            report = kind.do(job, executor)
         executor.rule_out_machine()
         return report
-
-
-def _attempt(kind: JobKind, job: HeldJob, executor: Executor) -> dict[str, Any]:
-    with executor.holding_archives():
-        return kind.do(job, executor)
 
 
 def _require_toolchain(claim: Claim, installations: Installations) -> None:

@@ -46,7 +46,6 @@ class VerdictKind(JobKind):
         def on_test(judged: Judged) -> None:
             # Nobody may hear a result that came from damaged data.
             manifest.check_files(judged.test.data)
-            executor.check_archives()
             # The result of the other Python may replace this one.
             if not tries_both:
                 job.on_test(judged)

@@ -1,6 +1,5 @@
 """Know which of this machine's installations work, and in which versions."""
 
-import contextlib
 import logging
 import threading
 import time
@@ -12,7 +11,6 @@ from runners.agent.errors import InfrastructureFailure, LanguageBroken, OutOfRoo
 from runners.agent.programs.executor import Executor
 from runners.agent.programs.identify import identify_all, one_of_each_version
 from runners.agent.programs.libraries import Stamps, notice_change, stamps_of
-from runners.agent.programs.manifest import Damaged
 from runners.agent.programs.tools import Tools
 from runners.agent.rules.compiler_search import Unusable, by_compiler, in_toolchain, search
 from runners.agent.rules.installations import Installation, Installations
@@ -198,17 +196,7 @@ class Compilers:
             self._read([known], cancelled)
             self._publish()
         known.is_tried = True
-        if not known.faults:
-            self._make_start_archive(known, cancelled)
         return True
-
-    def _make_start_archive(self, known: Known, cancelled: Cancelled) -> None:
-        """Spare the language's first job that wait. Only for an idle runner: it takes seconds."""
-        # The archive's name can depend on the other installations, as Kotlin's does on Java.
-        installations = Installations((known.present, *self._tools.installations.offered))
-        compiler = replace(self._tools.compiler, installations=installations)
-        with contextlib.suppress(Damaged), contextlib.ExitStack() as stack:
-            compiler.start_archive(known.leader, cancelled, stack)
 
     def is_broken(self, installation: Installation, language: Language, cancelled: Cancelled) -> bool:
         """Try a language in this installation, and withdraw it if it fails."""
@@ -230,9 +218,8 @@ class Compilers:
     def _try(self, known: Known, language: Language, cancelled: Cancelled) -> None:
         began = time.monotonic()
         name = f"{language.id} of {known.found.place}"
-        tools = replace(self._tools, installations=Installations((known.present,)))
         try:
-            Executor(tools, cancelled).prove(language)
+            Executor(replace(self._tools, installations=Installations((known.present,))), cancelled).prove(language)
         except OutOfRoom:
             # It is not broken. Each of its jobs goes to a larger runner by itself.
             log.warning("%s cannot be tried in this little memory", name)

@@ -98,7 +98,7 @@ class Cache:
             if _damage_of(folder):
                 self._make(name, make)
             manifest = Manifest(folder)
-            with checked_after_failure(manifest.check_present):
+            with _checked_after_failure(manifest.check_present):
                 yield folder
             manifest.check_present()
 
@@ -113,7 +113,7 @@ class Cache:
                 self._make(name, make)
             try:
                 manifest = Manifest(folder)
-                with checked_after_failure(manifest.check):
+                with _checked_after_failure(manifest.check):
                     yield manifest
             except Damaged:
                 self._make(name, make)
@@ -170,7 +170,7 @@ class Cache:
         folder = self._making / f"{name}.{secrets.token_hex(4)}"
         try:
             with _made(folder) as require_same:
-                with checked_after_failure(require_same):
+                with _checked_after_failure(require_same):
                     make(folder)
                 require_same()
                 (self._locks / name).write_text(str(_size(folder)))
@@ -215,7 +215,7 @@ def _damage_of(folder: Path) -> Damaged | None:
 
 
 @contextlib.contextmanager
-def checked_after_failure(check: Callable[[], None]) -> Iterator[None]:
+def _checked_after_failure(check: Callable[[], None]) -> Iterator[None]:
     """A damaged file can cause any error, even one that blames the package."""
     try:
         yield

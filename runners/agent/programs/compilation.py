@@ -18,7 +18,6 @@ from runners.agent.rules.hidden_code import OwnCode
 from runners.agent.rules.installations import Installation, Installations
 from runners.agent.rules.judgement import RunLimits
 from runners.agent.rules.languages import SCRIPT, SEARCHED, Language, memory_sizes
-from runners.agent.rules.mounts import Mount
 from runners.agent.sandbox import Box, Cancelled, Command, Ended, Limits, Outcome
 from runners.agent.sandbox.artefacts import BadArtefact
 from runners.agent.sandbox.memfd import Blob, holding
@@ -89,9 +88,6 @@ class Program:
     installation: Installation | None = None
     """Set if it was not built with the installation that its job uses for the language."""
 
-    start_archive: Mount | None = None
-    """Set for a submission that Java runs, if the runner could make one."""
-
     def started(self, installations: Installations, limits: Limits, *arguments: str) -> ProgramCommand:
         """Return the command that runs it."""
         sizes = memory_sizes(limits.memory_bytes)
@@ -135,9 +131,6 @@ class Built:
 
     is_doubtful: bool = False
     """True if the compiler failed in a way that something outside it could have caused."""
-
-    was_disturbed: bool = False
-    """True if it was killed or sat idle, and so did not refuse the source."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -272,8 +265,7 @@ def run_compiler(box: Box, command: Command, language: Language, source: Source,
     with holding(outcome.stdout):
         log = _log(outcome)
         if outcome.ended is not Ended.EXITED or outcome.status != 0:
-            was_disturbed = outcome.was_killed or outcome.ended is Ended.IDLE
-            return Built(None, log, is_doubtful=outcome.is_doubtful, was_disturbed=was_disturbed)
+            return Built(None, log, is_doubtful=outcome.is_doubtful)
         return _built(language, source, outcome.kept, log)
 
 

@@ -6,10 +6,8 @@ Neither can change a verdict. Only successes are kept, and what fails with a pre
 import contextlib
 import functools
 import hashlib
-import logging
 import re
 from collections import Counter
-from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -19,17 +17,14 @@ from runners.agent.machine_size import usable_memory
 from runners.agent.programs.cache import Cache
 from runners.agent.programs.compilation import Built, Source, build, compiler_command, run_compiler
 from runners.agent.programs.disk import is_full
-from runners.agent.programs.manifest import Damaged, Manifest
-from runners.agent.programs.precompiled import NAME, Maker, Precompiler, precompilers_for
+from runners.agent.programs.manifest import Damaged
+from runners.agent.programs.precompiled import NAME, Precompiler, precompilers_for
 from runners.agent.programs.sealed_files import SealedFiles
-from runners.agent.programs.start_archive import PLACE, START_ARCHIVE, HeldArchive, runtime_as_compiler
 from runners.agent.rules.installations import Installation, Installations
 from runners.agent.rules.languages import NEWER_GCC, Language, Recipe
-from runners.agent.rules.mounts import Mount
 from runners.agent.sandbox import Box, Cancelled, room
 from runners.agent.sandbox.memfd import Blob, holding
 
-log = logging.getLogger(__name__)
 INSTALLED = (
     "/etc/ld.so.cache",
     "/usr/include",
@@ -52,13 +47,6 @@ room.CACHES.append(IN_MEMORY.empty)
 
 Missed = Counter[tuple[Installation, str, Precompiler]]
 """About how many submissions lacked each precompiled file, by the installation, the language's id and the file's precompiler."""
-
-UNMADE: set[Path] = set()
-"""The entries of start archives that can never be made. Each try would delay a job."""
-
-
-class CannotBeMade(InfrastructureFailure):
-    """A precompiled file has failed in a way that another try would not change."""
 
 
 class NotCompiled(InfrastructureFailure):
@@ -146,74 +134,21 @@ class Compiler:
 
     def precompile(self, language: Language, precompiler: Precompiler, cancelled: Cancelled) -> None:
         """Have a precompiled file in the cache. Raises InfrastructureFailure, Interrupted, OSError."""
-        make = functools.partial(self._make, language, precompiler, cancelled)
-        with self.cache.entry(self._entry(language, precompiler), make):
+        with self.cache.entry(self._entry(language, precompiler), lambda folder: self._make(language, precompiler, folder, cancelled)):
             self.missed.pop((self.installations.of(language), language.id, precompiler), None)
 
-    def start_archive(
-        self,
-        language: Language,
-        cancelled: Cancelled,
-        stack: contextlib.ExitStack,
-    ) -> HeldArchive | None:
-        """Return the archive that the language's programs start from, or None if it has none.
-
-        A missing one is made now, so that a program's time does not depend on when it was sent.
-        It stays in the cache until `stack` closes. Raises Damaged and Interrupted.
-        """
-        runtime = runtime_as_compiler(language)
-        if runtime is None:
-            return None
-        name = self._entry(runtime, START_ARCHIVE, *self._java_versions(runtime))
-        if self.cache.root / name in UNMADE:
-            return None
-        try:
-            return stack.enter_context(self._held_archive(name, runtime, cancelled))
-        except Damaged:
-            raise
-        except (InfrastructureFailure, OSError) as error:
-            log.info("%s starts without an archive of its classes: %s", language.id, error)
-            if isinstance(error, CannotBeMade):
-                UNMADE.add(self.cache.root / name)
-            return None
-
-    @contextlib.contextmanager
-    def _held_archive(
-        self,
-        name: str,
-        runtime: Language,
-        cancelled: Cancelled,
-    ) -> Iterator[HeldArchive]:
-        make = functools.partial(self._make, runtime, START_ARCHIVE, cancelled)
-        with self.cache.entry(name, make) as folder:
-            # Programs run as another user.
-            (folder / NAME).chmod(0o644)
-            yield HeldArchive(Mount.of(folder / NAME, PLACE), Manifest(folder))
-
-    def _java_versions(self, runtime: Language) -> list[str]:
-        """Return the version of the Java that runs the language. Kotlin's own does not tell it."""
-        tool = runtime.run[0]
-        path = self.installations.of(runtime).paths.get(tool)
-        javas = [one for one in self.installations.offered if one.offers("java")]
-        return sorted({one.compiler for one in javas if one.paths.get(tool) == path})
-
-    def _make(self, language: Language, maker: Maker, cancelled: Cancelled, folder: Path) -> None:
-        name = f"main{language.extensions[0]}"
-        sample = Blob.of(maker.sample.encode())
-        # The file is taken as it is, and not as a folder of classes.
-        keeping_file = replace(language, keep=NAME, jar=False)
+    def _make(self, language: Language, precompiler: Precompiler, folder: Path, cancelled: Cancelled) -> None:
+        name, sample = f"main{language.extensions[0]}", Blob.of(precompiler.sample.encode())
         with holding(sample):
             source = Source(name, {name: sample})
             usual = compiler_command(self.installations, language, source)
-            command = replace(usual, argv=maker.making(usual.argv), keep=NAME)
-            built = run_compiler(self.box, command, keeping_file, source, cancelled)
-        if built.was_disturbed:
-            raise InfrastructureFailure("its making was stopped from outside")
+            command = replace(usual, argv=precompiler.making(usual.argv), keep=NAME)
+            built = run_compiler(self.box, command, replace(language, keep=NAME, jar=False), source, cancelled)
         if built.program is None:
-            raise CannotBeMade(built.log[:500])
+            raise InfrastructureFailure(built.log[:500])
         with contextlib.closing(built.program), (folder / NAME).open("wb") as file:
             if built.program.files[NAME].size > self.cache.capacity // 4:
-                raise CannotBeMade("it would take more than a quarter of the cache")
+                raise InfrastructureFailure("it would take more than a quarter of the cache")
             if is_full(folder, after=built.program.files[NAME].size):
                 raise InfrastructureFailure("it would fill the disk")
             file.writelines(built.program.files[NAME].pieces())
@@ -225,10 +160,10 @@ class Compiler:
         except (Damaged, OSError):
             return None
 
-    def _entry(self, language: Language, maker: Maker, *other_versions: str) -> str:
+    def _entry(self, language: Language, precompiler: Precompiler) -> str:
         # The tool can be a script that stays the same when the compiler behind it is patched.
         version = self.installations.of(language).compiler
-        return f"precompiled-{self._key(language, maker.sample, version, *other_versions)}"
+        return f"precompiled-{self._key(language, precompiler.sample, version)}"
 
     def _key(self, language: Language, *inputs: object) -> str:
         """Return a digest of the inputs, and of all else that the compiler's result follows from."""

@@ -7,9 +7,10 @@ import contextlib
 import inspect
 import json
 import math
+import signal
 import tempfile
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
@@ -18,7 +19,6 @@ from typing import Self
 
 from runners.agent.errors import InfrastructureFailure, LanguageBroken
 from runners.agent.programs import trial_program
-from runners.agent.programs.cache import checked_after_failure
 from runners.agent.programs.compilation import Built, Program, ProgramCommand, Source
 from runners.agent.programs.compiler import NotCompiled
 from runners.agent.programs.libraries import prove_library
@@ -26,13 +26,11 @@ from runners.agent.programs.plain_commands import plain_command
 from runners.agent.programs.ran import Ran, interactor_first
 from runners.agent.programs.repeat import Repeat
 from runners.agent.programs.sources import build_submission
-from runners.agent.programs.start_archive import HeldArchive, starting_from
 from runners.agent.programs.stopwatch import Stopwatch
 from runners.agent.programs.tools import Tools
 from runners.agent.rules import jury_code
 from runners.agent.rules.judgement import RunLimits, Submission
 from runners.agent.rules.languages import Language, Recipe
-from runners.agent.rules.mounts import Mount
 from runners.agent.sandbox import Box, Cancelled, Ended, Limits
 from runners.agent.sandbox.memfd import Blob, holding
 
@@ -43,6 +41,7 @@ JURY_LIMITS = RunLimits(time_ms=30_000, memory_bytes=1 << 30, output_bytes=8 * M
 """It can quote all that it hears, with more beside each line."""
 
 LONGEST_ANSWER = 1 << 20
+KILLED = (128 + signal.SIGKILL, 128 + signal.SIGTERM)
 
 
 @dataclass(slots=True)
@@ -62,15 +61,6 @@ class Executor:
     used: set[str] = field(default_factory=set)
     entries: set[str] = field(default_factory=set)
     """The job's languages, and its entries of the cache. Any of them may cause a failure."""
-
-    archives: dict[str, HeldArchive | None] = field(default_factory=dict)
-    """The start archive of each language that the job has compiled, by the language's id."""
-
-    held: contextlib.ExitStack = field(default_factory=contextlib.ExitStack)
-    """Keeps the archives in the cache."""
-
-    takes_archives: bool = True
-    """False for a job that starts no team's program."""
 
     suspects: set[str] = field(default_factory=set)
     """The languages that `rule_out_machine` will try."""
@@ -104,40 +94,12 @@ class Executor:
         return build_submission(partial(self._build, language), language, submission, limits)
 
     def _build(self, language: Language, source: Source) -> Built:
-        archive = self._start_archive(language)
         built = self.tools.compiler.build_once(language, source, self.must_stop, anew=self.is_timed)
         if built.is_doubtful and self.repeat.take():
             built = self.tools.compiler.build_once(language, source, self.must_stop)
         if built.program is None:
             self.prove(language)
-            return built
-        program = replace(built.program, start_archive=archive)
-        return replace(built, program=program)
-
-    def _start_archive(self, language: Language) -> Mount | None:
-        if self.takes_archives and language.id not in self.archives:
-            began = time.monotonic()
-            with self.aside.running():
-                taken = self.tools.compiler.start_archive(language, self.cancelled, self.held)
-            self.archives[language.id] = taken
-            self.deadline += time.monotonic() - began
-        archive = self.archives.get(language.id)
-        return archive.mount if archive else None
-
-    @contextlib.contextmanager
-    def holding_archives(self) -> Iterator[None]:
-        """Hold the archives that the block takes. Raises Damaged, also in place of a failure."""
-        with self.held:
-            self.held.callback(self.archives.clear)
-            with checked_after_failure(self.check_archives):
-                yield
-            self.check_archives()
-
-    def check_archives(self) -> None:
-        """Raise Damaged if an archive has changed since the job took it."""
-        for archive in self.archives.values():
-            if archive:
-                archive.manifest.check()
+        return built
 
     def jury_program(self, recipe: Recipe) -> Program:
         """Return a program that must compile, from the cache if it was made before.
@@ -190,10 +152,7 @@ class Executor:
     def command(self, program: Program, limits: RunLimits, *arguments: str) -> ProgramCommand:
         """Return the command that starts a team's program."""
         allowed = self.shorten(replace(_in_sandbox(limits), are_promised=True))
-        command = program.started(self.tools.installations, allowed, *arguments)
-        if program.start_archive:
-            return starting_from(program.start_archive, command, heap=allowed.memory_bytes)
-        return command
+        return program.started(self.tools.installations, allowed, *arguments)
 
     def plain_command(self, argv: tuple[str, ...], limits: RunLimits) -> ProgramCommand:
         """Return a command that a judge has written, which may start a team's program."""
@@ -233,7 +192,8 @@ class Executor:
         # A crash after the interactor's end only follows from that.
         # A stopped program leaves both sides idle.
         was_left = interactor_first(outcome, other) and other.ended is not Ended.IDLE
-        is_doubtful = other.was_killed or (outcome.is_doubtful and not was_left)
+        was_killed = other.ended is Ended.EXITED and other.status in KILLED
+        is_doubtful = was_killed or (outcome.is_doubtful and not was_left)
         if is_doubtful and self.repeat.take():
             outcome.close()
             other.close()

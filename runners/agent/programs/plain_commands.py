@@ -52,7 +52,12 @@ def plain_command(installations: Installations, argv: Sequence[str], limits: Lim
 
 def _options(language: Language, arguments: Sequence[str]) -> list[str]:
     """Return the runtime's options from the table, without those that clash with the judge's."""
-    options = list(language.run_options)
+
+    def is_option(word: str) -> bool:
+        names_program = word in {"-cp", "-classpath", "-jar"} or re.search("{(program|main)}", word)
+        return not names_program
+
+    options = list(itertools.takewhile(is_option, language.run[1:]))
     # A word such as `run` belongs to a command that the judge has written itself.
     if not all(option.startswith("-") for option in options):
         return []

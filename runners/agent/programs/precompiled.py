@@ -1,4 +1,4 @@
-"""The part of a compiler's or a runtime's work that is the same for all programs: a header, loaded classes, a built library.
+"""The part of a compiler's work that is the same for all programs: a precompiled header, loaded classes, a built library.
 
 Each file is made in the sandbox from a source of ours. A compiler gets a sealed copy of at most one.
 """
@@ -52,18 +52,8 @@ public class main {
 """
 
 
-class Maker(abc.ABC):
-    """How one file is made. The command follows from the usual one, so an operator's own flags hold for it."""
-
-    sample: str
-
-    @abc.abstractmethod
-    def making(self, argv: tuple[str, ...]) -> tuple[str, ...]:
-        """Turn the command that compiles the sample into one that leaves the file NAME."""
-
-
-class Precompiler(Maker):
-    """How a compiler makes and uses one file."""
+class Precompiler(abc.ABC):
+    """How a compiler makes and uses one file. Both commands follow from the usual one, so an operator's own flags hold for them."""
 
     def __init__(self, sample: str, *, pays_from: int) -> None:
         self.sample = sample
@@ -73,6 +63,10 @@ class Precompiler(Maker):
     def suits(self, _source: Source) -> bool:
         """Return True if the source means the same with the file as without it."""
         return True
+
+    @abc.abstractmethod
+    def making(self, argv: tuple[str, ...]) -> tuple[str, ...]:
+        """Turn the command that compiles the sample into one that leaves the file NAME."""
 
     @abc.abstractmethod
     def using(self, command: Command, file: Blob) -> Command:

@@ -10,9 +10,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 SEARCHED = "/usr/local/bin:/usr/bin:/bin:/usr/local/go/bin"
-BEFORE_PROGRAM = ("-cp", "-classpath", "-jar")
-"""With these options, Java is told where the program is."""
-
 NEWER_GCC = "/opt/gcc*"
 """The usual place for a GCC that is newer than the system's. Other languages link with it, so every program sees it."""
 SEEN_INSIDE = ("/usr/", NEWER_GCC)
@@ -77,17 +74,6 @@ class Language:
         """The programs that must be on the machine."""
         words = dict.fromkeys((self.compile[0], self.run[0]))
         return tuple(word for word in words if not word.startswith("./"))
-
-    @property
-    def run_options(self) -> tuple[str, ...]:
-        """The words of `run` between the runtime and the program."""
-        options = []
-        for word in self.run[1:]:
-            is_program = "{program}" in word or "{main}" in word
-            if is_program or word in BEFORE_PROGRAM:
-                break
-            options.append(word)
-        return tuple(options)
 
     def is_called(self, name: str) -> bool:
         """Return True if this is one of its own names; its family's is not."""

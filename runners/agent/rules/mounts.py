@@ -18,12 +18,3 @@ class Mount:
     def of(cls, source: Path, target: Path) -> Self:
         """Raises OSError if the source is not there."""
         return cls(str(source), str(target), source.stat().st_ino)
-
-    def is_outdated(self) -> bool:
-        """Return True if the source has been deleted or replaced since `of` saw it."""
-        if not self.inode:
-            return False
-        try:
-            return Path(self.source).stat().st_ino != self.inode
-        except OSError:
-            return True

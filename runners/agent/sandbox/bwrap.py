@@ -65,24 +65,18 @@ class BwrapBox(VesselBox):
 
     def starter(self, sees: tuple[str, ...], mounts: tuple[Mount, ...] = ()) -> Starter:
         """Return what starts the boxes in which these files can be seen."""
-        if known := self._starters.get((sees, mounts)):
-            return known
-        every = shown(sees, mounts)
-        staged = out_of_reach(every, self.uid)
-        for mount in mounts:
-            # Such a starter would never stage the source, and so fail even after that is back.
-            if mount.source and not Path(mount.source).exists():
-                raise InfrastructureFailure(f"the box did not start: {mount.source} is missing")
-        view = [self.bwrap, *system_view(every, staged, self.bwrap)]
-        return self._starters.setdefault((sees, mounts), Starter(self.uid, view, staged))
+        if (sees, mounts) not in self._starters:
+            every = shown(sees, mounts)
+            staged = out_of_reach(every, self.uid)
+            view = [self.bwrap, *system_view(every, staged, self.bwrap)]
+            self._starters.setdefault((sees, mounts), Starter(self.uid, view, staged))
+        return self._starters[sees, mounts]
 
     def close_unused(self) -> None:
         """End the processes for installations that no job uses. Each takes memory, and keeps a deleted folder on the disk."""
-        for (sees, mounts), starter in self._starters.copy().items():
-            if not mounts or not starter.close_if_unused(UNUSED_S):
-                continue
-            if any(mount.is_outdated() for mount in mounts):
-                self._starters.pop((sees, mounts), None)
+        for (_, mounts), starter in self._starters.copy().items():
+            if mounts:
+                starter.close_if_unused(UNUSED_S)
 
     @property
     def groups(self) -> tuple[Path, ...]:
@@ -97,7 +91,7 @@ class BwrapBox(VesselBox):
     def close(self) -> None:
         """Remove what waits, and end the processes that start boxes."""
         self._ahead.close()
-        for starter in self._starters.copy().values():
+        for starter in self._starters.values():
             starter.close()
 
     def vessel(self, command: Command) -> Vessel:

@@ -1,6 +1,5 @@
 """The request to a sandbox, and its answer."""
 
-import signal
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum
@@ -169,12 +168,6 @@ class Outcome:
     def is_doubtful(self) -> bool:
         """True if it failed without using up a limit of its own, as it would if it was killed or stopped from outside."""
         return self.ended is Ended.IDLE or (self.ended is Ended.EXITED and self.status != 0)
-
-    @property
-    def was_killed(self) -> bool:
-        """True if a signal that usually comes from outside has ended it."""
-        killed = (128 + signal.SIGKILL, 128 + signal.SIGTERM)
-        return self.ended is Ended.EXITED and self.status in killed
 
     @property
     def has_crashed(self) -> bool:

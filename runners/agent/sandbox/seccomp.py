@@ -131,7 +131,7 @@ def _fill(library: ctypes.CDLL, context: ctypes.c_void_p, further: Sequence[str]
     _rule(library, context, "sched_setscheduler", errno.EPERM, _Argument(1, MASKED_EQUAL, 0xFF, SCHED_IDLE))
     for request in (TIOCSTI, TIOCLINUX):
         _rule(library, context, "ioctl", errno.EPERM, _is(1, request))
-    # Below an agent that is not root, programs own Java's start archive. A lease on it would make
+    # Below an agent that is not root, programs own a toolchain's files. A lease on one would make
     # all others wait to open it.
     _rule(library, context, "fcntl", errno.EPERM, _is(1, fcntl.F_SETLEASE))
     _ignore_what_differs_by_machine(library, context)

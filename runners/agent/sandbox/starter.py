@@ -113,13 +113,11 @@ class Starter:
         """Note that a box needs this process no longer, whether it has started or not."""
         self._boxes.discard(box)
 
-    def close_if_unused(self, seconds: float) -> bool:
-        """End the process and return True if it has no box, and has started none for so long."""
+    def close_if_unused(self, seconds: float) -> None:
+        """End the process if it has no box, and has started none for so long."""
         with self._lock:
-            is_unused = not self._boxes and time.monotonic() - self._used_at > seconds
-            if is_unused:
+            if not self._boxes and time.monotonic() - self._used_at > seconds:
                 self._end()
-            return is_unused
 
     def close(self) -> None:
         """End the process, and with it every box that it started."""

@@ -541,3 +541,11 @@ def test_a_neighbour_is_in_the_digest_whatever_its_folder_is_called(author_with,
         functions.refresh()
         digests.add(functions.condition()["judges"]["riddle@1"])
     assert len(digests) == 2
+
+
+def test_the_folders_of_a_runner_are_absolute(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+    asked = cli.parser().parse_args(["run", "--server", "url", "--state", "a", "--cache", "b"])
+
+    assert (asked.state, asked.cache) == (tmp_path / "a", tmp_path / "b")

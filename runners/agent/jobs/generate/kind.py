@@ -15,8 +15,6 @@ from runners.agent.programs.manifest import Damaged
 
 class GeneratingKind(JobKind):
     def do(self, job: HeldJob, executor: Executor) -> dict[str, Any]:
-        # Even the solution is started as a program of the jury's.
-        executor.takes_archives = False
         sent: list[str] = []
 
         def attach(role: str, content: bytes) -> None:
