@@ -18,7 +18,9 @@ def outdated_of(submissions: QuerySet[Submission]) -> list[ContestSubmission]:
     results = unlike_present(Result.objects.filter(submission__in=submissions))
     # Finding the verdict that counts is costly, so do it only for those that have such a result.
     suspects = ContestSubmission.objects.among(results.values("submission"))
-    return list(suspects.counting().filter(result__in=results).only("contest", "team", "lane"))
+    outdated = suspects.counting().filter(result__in=results).only("contest", "team", "lane")
+    # They are rejudged in this order.
+    return list(outdated.order_by("created_at", "id"))
 
 
 def outdated_among(submissions: Iterable[ContestSubmission]) -> set[UUID]:
