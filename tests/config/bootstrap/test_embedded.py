@@ -347,6 +347,8 @@ def test_a_demo_below_a_link_stops_its_database_at_ctrl_c_and_starts_again(linke
         assert not dev_postgres.running(home)
 
 
+# An earlier test in this process can have left a thread. The child needs none of its locks.
+@pytest.mark.filterwarnings("ignore:.* is multi-threaded:DeprecationWarning")
 def test_a_forked_child_does_not_let_go_for_its_parent(home):
     url = dev_postgres.ensure(home, durable=False)
     child = os.fork()

@@ -295,7 +295,7 @@ def test_runserver_holds_a_claim_serves_the_channel_and_reloads(checkout):
                 (checkout.folder / "config" / "urls.py").touch()
                 with pytest.raises(ConnectionClosedOK):
                     channel.recv(60)
-                until(lambda log=log: log.read_text().count("Starting development server") == 2, 100, pause=0.2)
+                until(lambda log=log: log.read_text().count("development server at") == 2, 100, pause=0.2)
                 until(lambda: checkout.browser.get("/api/v1/health").status_code == 200)
 
         assert checkout.interrupt() == 0

@@ -52,7 +52,7 @@ def submit_as_team(reader, team, password):
     reader.press(team.get_by_role("main"), "Log in")
     reader.press(team, "Ferry")
     team.wait_for_url("**/problems/A")
-    reader.field(team, "Language", exact=True).select_option(label="Python 3")
+    reader.field(team, "Language", exact=True).select_option("python3")
 
     for verdict in ("Wrong answer", "Accepted"):
         reader.field(team, "Code").fill(reader.code("python"))
