@@ -155,7 +155,7 @@ def _wanted(task: Assignment, version: ProblemVersion, reason: str, config: str)
     statement = statement_of(version)
     pythons = pythons_of(task, version)
     is_measuring = reason == MEASURING
-    return verification.Wanted(
+    wanted = verification.Wanted(
         reason,
         tuple(task.lane.pools),
         config,
@@ -163,11 +163,16 @@ def _wanted(task: Assignment, version: ProblemVersion, reason: str, config: str)
         pythons=pythons,
         tries_both_pythons=len(pythons) > 1 and not (is_measuring or statement.runs_unit_tests),
         is_measuring=is_measuring,
-        tries_checker=has_checker(statement),
-        # A measurement allows far more time, which an empty program may idle away.
-        wrong_programs=() if is_measuring else statement.wrong_programs,
         judged_like=task.lane_id,
     )
+    return with_own_checks(wanted, statement)
+
+
+def with_own_checks(wanted: verification.Wanted, statement: Statement) -> verification.Wanted:
+    """Add the checker's trial and the wrong programs. A newer trial without them would end their doubts."""
+    # A measurement allows far more time, which an empty program may idle away.
+    wrong_programs = () if wanted.is_measuring else statement.wrong_programs
+    return replace(wanted, tries_checker=has_checker(statement), wrong_programs=wrong_programs)
 
 
 def lately_active() -> QuerySet[Verification]:

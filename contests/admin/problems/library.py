@@ -31,10 +31,13 @@ from contests.admin.shared.row_contest import contests_changed_by
 from contests.models import Organization
 from contests.problems.own_types import is_own_type
 from contests.problems.sharing import contests_with, kept_within, why_no_change_arrives
+from contests.problems.statements import statement_of
+from contests.problems.trials import with_own_checks
 from judging import verification
 from judging.channel import tokens
 from judging.errors import ImageUnusable
 from judging.files import problem_versions, store
+from judging.files.blobs import storage
 from judging.files.facts import read_facts, read_facts_after_commit
 from judging.files.images import IMAGE_TYPE, archive, push
 from judging.files.package_check import faults, uses_zstandard
@@ -368,7 +371,10 @@ class ProblemVersionAdmin(OwnHistoryMixin, ReadOnlyAdmin):
         is_available=lambda row: row.package_id is not None and row.problem.problem_type in KINDS,
     )
     def verify(self, request: HttpRequest, version: ProblemVersion, form: VerifyVersionForm) -> str:
-        verification.begin(version.id, by=actor(request), wanted=form.get_wanted())
+        with storage():
+            statement = statement_of(version)
+        wanted = with_own_checks(form.get_wanted(), statement)
+        verification.begin(version.id, by=actor(request), wanted=wanted)
         return "The solutions are being tried: the result is listed below."
 
 

@@ -185,6 +185,23 @@ def test_a_checker_is_tried_also_without_solutions(client, contest, verdict, fin
     assert words(client.get(f"/admin/judging/verification/{Verification.objects.get().id}/change/")).count("the checker itself") == 1
 
 
+def test_a_trial_from_the_library_keeps_the_doubt_about_a_checker(client, contest):
+    solution = '<solutions><solution tag="main"><source path="sum.py" type="python.3"/></solution></solutions>'
+    dropped(client, contest, polygon(assets=solution) | {"statement.md": "Add.", "sum.py": ADD})
+    lenient = {"tests": 3, "rejects_garbled": False}
+    for _ in Job.objects.all():
+        judged(client, "Accepted", checkerTrial=lenient)
+    first = Verification.objects.get()
+    again = {"reason": "once more", "pools": ["default"], "config": first.lane.config}
+
+    client.post(f"/admin/judging/problemversion/{first.version_id}/verify/", again)
+
+    names = [set(trial.items.values_list("name", flat=True)) for trial in Verification.objects.all()]
+    assert "The checker accepts garbled answers" in warnings_on(client.get(PAGE))
+    assert len(names[0]) == 2
+    assert names == [names[0]] * 2
+
+
 @pytest.mark.exhaustive
 def test_the_trial_of_a_replaced_version_ends(client, contest):
     dropped(client, contest, TASK | {"total_sol.py": ADD})

@@ -18,8 +18,9 @@ from contests.schedule.kinds import KINDS
 from judging import queue
 from judging.errors import Refusal
 from judging.files import open_file
-from judging.models import VerificationItem
+from judging.models import Verification, VerificationItem
 from judging.queue import Report
+from judging.verification import wrong_programs
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.rules.details import details
 from runners.agent.rules.hidden_code import NAME_TAKEN, HiddenCode
@@ -277,6 +278,21 @@ def test_the_trial_warns_of_calls_that_an_empty_function_passes(teacher, sandbox
 
     assert "Full points go to a program in which sort_days does nothing." in notes(teacher)
     assert "1 as expected" in state(teacher), "The wrong programs are no solutions."
+
+
+def test_the_list_offers_to_repeat_a_trial_that_left_out_the_wrong_programs(teacher):
+    exercise(teacher, ("days = [1, 3]\nsort_days(days)\ndays", "[1, 3]"), solution=SORTS.code)
+    # Earlier releases have stored such trials.
+    wrong_ones = VerificationItem.objects.filter(name__startswith=wrong_programs.PREFIX)
+    wrong_ones.delete()
+    queue.sweep()
+    VerificationItem.objects.update(state="kept", found="Accepted")
+    Verification.objects.update(state="done", settled_at=timezone.now())
+    assert "wrong programs not tried" in state(teacher)
+
+    teacher.post(f"{LIST}try")
+
+    assert wrong_ones.exists()
 
 
 @pytest.mark.exhaustive
