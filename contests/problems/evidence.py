@@ -72,6 +72,8 @@ class Evidence:
     """The last run of the present solutions with this contest's basis, pools, Pythons and versions."""
     measurement: Verification | None = None
     """The last run of the present solutions in this contest's pools to find a time limit."""
+    last_measurement: Verification | None = None
+    """The same, even if Assize has cancelled its last jobs because it had found the limit."""
     items: Sequence[VerificationItem] = ()
     """Of the trial, or else of the measurement."""
     programs: Sequence[Program] = ()
@@ -175,8 +177,9 @@ class _Reading:
         alike = {key for key, basis in self.known.items() if self._is_copy(basis)}
         of_problem = [batch for batch in all_batches if self._basis_of(batch).version.problem_id == self.version.problem_id]
         listing = [batch for batch in of_problem if batch.version_id in alike and self._has_present_solutions(batch)]
-        own = [batch for batch in listing if self._is_in_own_pools(batch) and not self._is_void(batch)]
-        own = [batch for batch in own if all(map(self._is_in_own_version, self._items_of(batch)))]
+        here = list(filter(self._is_in_own_pools, listing))
+        here = [batch for batch in here if all(map(self._is_in_own_version, self._items_of(batch)))]
+        own = [batch for batch in here if not self._is_void(batch)]
         trial = next(filter(self._is_own_trial, own), None)
         measurement = next((batch for batch in own if batch.reason == MEASURING), None)
 
@@ -198,6 +201,7 @@ class _Reading:
             statement=statement,
             trial=trial,
             measurement=measurement,
+            last_measurement=next((batch for batch in here if batch.reason == MEASURING), None),
             items=self._items_of(trial or measurement),
             programs=[self._program(item, history[_identity(item)], measuring) for item in names],
             is_listed=listed is not None,

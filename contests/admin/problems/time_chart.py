@@ -60,9 +60,9 @@ class TimeChart:
     def notes(self) -> list[str]:
         """Return where the time limit comes from, if it is the measured one."""
         review = self.review
-        if review.measurement is None or review.statement.needs_limit:
+        if review.last_measurement is None or review.statement.needs_limit:
             return []
-        proposal = trials.propose(trials.timings(review.measurement), review.statement)
+        proposal = trials.propose(trials.timings(review.last_measurement), review.statement)
         if proposal.slowest is None or proposal.seconds != self.limit:
             return []
         return [MEASURED_LIMIT, f"The time limit follows from {proposal.slowest.name} in {proposal.slowest.language_title}."]

@@ -163,6 +163,7 @@ def test_a_proposal_is_accepted_and_tried_while_a_slow_solution_is_still_measure
 
     assert running_limits() == [2000, 4000]
     assert not Job.objects.filter(state="running").exists()
+    assert "The time limit follows from accepted/fair.py in Python 3." in rows_of(Activity.objects.get())[0].notes
 
 
 @pytest.mark.exhaustive
