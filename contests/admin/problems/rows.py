@@ -101,7 +101,8 @@ class Row(Review):
     def kinds(self) -> str:
         """Return in which forms there is a statement: as PDF, as a page, or both."""
         found = translations_of(with_handout(self.statement, self.task), self.task)
-        return ", ".join(["PDF"] * any(one.pdf for one in found) + ["page"] * any(one.page for one in found))
+        has_page = self.readability.state is State.CONVERTING or any(one.page for one in found)
+        return ", ".join(["PDF"] * any(one.pdf for one in found) + ["page"] * has_page)
 
 
 def rows_of(contest: Activity) -> list[Row]:
