@@ -73,7 +73,7 @@ def find_waiting_work(reader, terminal, page):
     reader.picture("pools", page.locator("#result_list"))
 
 
-def retag_contest(reader, page):
+def retag_contest(reader, terminal, page):
     reader.press(page.locator("#result_list"), "default")
     dialog = reader.open_dialog(row_of(page.locator("#pool-contests"), "Assize demo"), "Retag")
     reader.field(dialog, "default", exact=True).uncheck()
@@ -84,6 +84,7 @@ def retag_contest(reader, page):
     with page.expect_navigation():
         reader.press(dialog, "Retag this contest")
 
+    terminal.run(reader.code("sh"))
     open_page(reader, page, "Jobs")
     row_of(page, "hall-1").wait_for()
     reader.picture("jobs", page.locator("#result_list"))
@@ -200,7 +201,7 @@ def test_a_new_operator_approves_retags_reaps_and_revokes(terminal, open_window,
     runner = approve_key(reader, terminal, page)
     reserve_pool(reader, page)
     find_waiting_work(reader, terminal, page)
-    retag_contest(reader, page)
+    retag_contest(reader, terminal, page)
     runner.process.kill()
     reap_job(reader, terminal, page)
     runner = judge_again(reader, terminal, page)
