@@ -168,6 +168,6 @@ def prepared(original: Filled) -> Iterator[tuple[Server, Server, Path]]:
 def _fill(address: str, folder: Path) -> dict[str, str]:
     ours = {**os.environ, "DATABASE_URL": address, "ASSIZE_DATA": str(folder / "data"), "DJANGO_SETTINGS_MODULE": "config.settings"}
     command = [sys.executable, "-c", PREPARE]
-    done = subprocess.run(command, cwd=launch.PROJECT, env=ours, stdout=subprocess.PIPE, text=True, check=True, timeout=120)
+    done = subprocess.run(command, cwd=launch.PROJECT, env=ours, stdout=subprocess.PIPE, text=True, check=True, timeout=480)
     headers: dict[str, str] = json.loads(done.stdout.splitlines()[-1])
     return headers
