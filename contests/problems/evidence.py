@@ -1,7 +1,7 @@
 """Read what the trials have shown about a problem, as far as it counts in one contest.
 
 A jury's solution is known by its content and its promised verdict. It keeps its last verdict,
-whichever trial or contest of the organizer gave it. So a retag, a copy or a new trial forgets nothing.
+whichever contest of the organizer gave it. So a retag, a copy or a new trial forgets nothing.
 """
 
 import copy
@@ -34,6 +34,7 @@ from runners.agent.client.claim import PROMISE
 from runners.agent.rules.pythons import CPYTHON, PYPY, PYTHONS
 from runners.agent.rules.verdicts import Verdict
 
+CHECKING = "To check the problem"
 MEASURING = "To propose a time limit"
 SYSTEM = "system"
 JUDGED = (PromiseState.KEPT, PromiseState.BROKEN)
@@ -130,6 +131,8 @@ def evidence_of(assignments: Iterable[Assignment]) -> list[Evidence]:
     known = comparable_versions(versions.values())
     batches = list(Verification.objects.filter(version__in=known).select_related("lane"))
     items = _read_items(batches, known, present=[known[version.id] for version in versions.values()])
+    # A trial from the library knows no contest's Pythons or versions, so it overrules no contest's trial.
+    batches.sort(key=lambda batch: not batch.reason.startswith((CHECKING, MEASURING)))
     found = []
     for task in tasks:
         version = versions.get(task.id)
@@ -172,7 +175,7 @@ class _Reading:
     items: Mapping[UUID, Sequence[VerificationItem]]
 
     def evidence(self, all_batches: Sequence[Verification]) -> Evidence:
-        """`all_batches` has the newest first."""
+        """Of two trials, the one that is first in `all_batches` counts."""
         statement = statement_of(self.version, self.task.lane.config)
         alike = {key for key, basis in self.known.items() if self._is_copy(basis)}
         of_problem = [batch for batch in all_batches if self._basis_of(batch).version.problem_id == self.version.problem_id]
@@ -209,7 +212,7 @@ class _Reading:
         )
 
     def _program(self, listed: VerificationItem, history: list[VerificationItem], measuring: Verification | None) -> Program:
-        """`history` has the program's outcomes, the newest first."""
+        """`history` has the program's outcomes, in the order of their trials."""
         # Two files of one trial can have the same content.
         if listed in history:
             history = [item for item in history if item == listed or item.verification != listed.verification]
@@ -263,7 +266,8 @@ class _Reading:
         return batch.settled_by == SYSTEM or is_empty
 
     def _is_own_trial(self, batch: Verification) -> bool:
-        is_alike = judge_alike(self._basis_of(batch), self._present)
+        # A measurement can happen to have the contest's limit, but it leaves out programs.
+        is_alike = batch.reason != MEASURING and judge_alike(self._basis_of(batch), self._present)
         return is_alike and all(map(self._is_in_teams_python, self._items_of(batch)))
 
     def _is_on_present_basis(self, item: VerificationItem) -> bool:

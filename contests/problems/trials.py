@@ -10,7 +10,7 @@ from config.shared.database import Clock
 from contests.models import Assignment, options_of
 from contests.pools.routing import with_factors
 from contests.problems.contest_settings import with_time_limit
-from contests.problems.evidence import MEASURING, SYSTEM, Evidence, can_be_tried, evidence_of, has_checker, pythons_of
+from contests.problems.evidence import CHECKING, MEASURING, SYSTEM, Evidence, can_be_tried, evidence_of, has_checker, pythons_of
 from contests.problems.statements import Statement, statement_of
 from contests.tasks import Queue, task
 from contests.visibility.access import ended_now
@@ -88,7 +88,7 @@ WITHOUT_SOLUTIONS = Proposal(
 
 def begin(task: Assignment, version: ProblemVersion, *, by: str, priority: int = Priority.JURY) -> None:
     """Have the solutions judged as the teams' programs will be. Raises as `verification.begin` does."""
-    reason = f"To check the problem for “{task.round.activity.title}”"
+    reason = f"{CHECKING} for “{task.round.activity.title}”"
     wanted = _wanted(task, version, reason, task.lane.config)
     verification.begin(version.id, by=by, wanted=replace(wanted, priority=priority))
     _stop_unneeded(task)
@@ -169,7 +169,7 @@ def _wanted(task: Assignment, version: ProblemVersion, reason: str, config: str)
 
 
 def with_own_checks(wanted: verification.Wanted, statement: Statement) -> verification.Wanted:
-    """Add the checker's trial and the wrong programs. A newer trial without them would end their doubts."""
+    """Add the checker's trial and the wrong programs. Any trial can be the one that proves a problem."""
     # A measurement allows far more time, which an empty program may idle away.
     wrong_programs = () if wanted.is_measuring else statement.wrong_programs
     return replace(wanted, tries_checker=has_checker(statement), wrong_programs=wrong_programs)

@@ -373,7 +373,10 @@ class ProblemVersionAdmin(OwnHistoryMixin, ReadOnlyAdmin):
     def verify(self, request: HttpRequest, version: ProblemVersion, form: VerifyVersionForm) -> str:
         with storage():
             statement = statement_of(version)
-        wanted = with_own_checks(form.get_wanted(), statement)
+        wanted = form.get_wanted()
+        # Without solutions it is refused, as the dialog has said.
+        if statement.solutions:
+            wanted = with_own_checks(wanted, statement)
         verification.begin(version.id, by=actor(request), wanted=wanted)
         return "The solutions are being tried: the result is listed below."
 

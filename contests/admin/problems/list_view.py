@@ -170,7 +170,7 @@ def check_warnings(request: HttpRequest, viewer: Viewer) -> HttpResponse:
 
 
 def _is_tried(row: Row) -> bool:
-    if row.progress.lacks_wrong_programs and not row.needs_limit:
+    if row.trial and row.progress.lacks_wrong_programs and not row.needs_limit:
         return row.progress.is_running
     if not row.statement.solutions:
         has_result = any(item.state not in (PromiseState.SKIPPED, PromiseState.ENDED) for item in row.items)

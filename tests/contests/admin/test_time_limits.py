@@ -11,6 +11,7 @@ from contests.admin.problems.rows import rows_of
 from contests.admin.problems.time_chart import MEASURED_LIMIT
 from contests.models import Activity, Assignment
 from contests.pools.routing import assign
+from contests.problems import trials
 from contests.problems.contest_settings import set_time_limit
 from contests.scoreboard.board import assignments_of
 from judging import queue, verification
@@ -175,6 +176,17 @@ def test_a_typed_limit_is_tried_without_waiting_for_the_measurement(client, judg
 
     assert running_limits() == [3000, 10_000]
     assert Job.objects.filter(state="queued").count() == 3
+
+
+@pytest.mark.exhaustive
+def test_a_typed_limit_that_equals_the_measurement_s_gets_a_trial_of_its_own(client, judge):
+    judge(fast=20, fair=700, slow=1500)
+    task = Assignment.objects.get(slug="A")
+    set_time_limit(task, trials.FIRST_SECONDS)
+
+    trials.prove(Assignment.objects.get(id=task.id), by="system")
+
+    assert running_limits() == [10_000]
 
 
 @pytest.mark.exhaustive

@@ -197,9 +197,12 @@ def test_a_trial_from_the_library_keeps_the_doubt_about_a_checker(client, contes
     client.post(f"/admin/judging/problemversion/{first.version_id}/verify/", again)
 
     names = [set(trial.items.values_list("name", flat=True)) for trial in Verification.objects.all()]
-    assert "The checker accepts garbled answers" in warnings_on(client.get(PAGE))
     assert len(names[0]) == 2
     assert names == [names[0]] * 2
+    queue.sweep()
+    for _ in names[0]:
+        page = judged(client, "Accepted", checkerTrial=lenient | {"rejects_garbled": True})
+    assert "The checker accepts garbled answers" in warnings_on(page)
 
 
 @pytest.mark.exhaustive
