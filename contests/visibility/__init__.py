@@ -1,4 +1,4 @@
-"""The rules of who may see what. Every page, stream and API follows them.
+"""Decide what each reader may see. Every page, stream and API asks this package.
 
 - What may this role see of a contest at this moment, and may a team submit? `access.py`, which
   has pure rules. `withheld_parts` says whether a part of an exam hides its results.
