@@ -165,12 +165,13 @@ def test_the_storage_need_not_be_a_folder(drop, settings):
     assert first_picture(drop(ILLUSTRATED)) == image()
 
 
-def test_a_server_leaves_the_conversion_to_one_task(drop, as_server, monkeypatch):
+def test_a_server_leaves_the_conversion_to_one_task(cup, drop, as_server, monkeypatch):
     monkeypatch.setattr(background, "ASK_AGAIN_SECONDS", 0)
     team = drop({MD: "Add."})
 
     assert "being prepared" in words(team.get(PAGE))
     assert status()[0] == "converting"
+    assert texts(cup.browser(Role.JURY).get("/admin/contest/cup/problems/"), "td.az-statement")[-1] == "page"
     assert run_tasks() == 1
     assert texts(team.get(PAGE), ".text") == ["Add."]
 
