@@ -26,6 +26,8 @@ class Question:
     """Identifies the warnings in place of their sentences, if those name times that differ at each look."""
     effects: Sequence[Any] = ()
     """The `Effects` that a trial of the change has found, by contest."""
+    form_mark: str = ""
+    """Stands for the values of a form, and ends the digest. The outline confirms only if the page finds this mark and takes it off."""
 
     @property
     def digest(self) -> str:
@@ -33,13 +35,20 @@ class Question:
 
         The warnings have a part of their own in it, because they are known, and can be checked, before the change is tried.
         """
-        warned = self.key or list(self.warnings)
-        found = [one.identity for one in self.effects]
-        return ".".join(digest_of(part) for part in (warned, found) if part)
+        warned, exact, outline = self._parts()
+        return ".".join(filter(None, [warned, exact, outline and outline + self.form_mark]))
 
     def is_confirmed_by(self, digest: str) -> bool:
-        """Return True if the question with this digest had all that this one has."""
-        return not self.digest or set(self.digest.split(".")) <= set(digest.split("."))
+        """Return True if the question with this digest had these warnings, and these effects or their outline."""
+        given = {"", *digest.split(".")}
+        warned, exact, outline = self._parts()
+        return warned in given and (exact in given or outline in given)
+
+    def _parts(self) -> list[str]:
+        warned = self.key or list(self.warnings)
+        exact = [one.identity for one in self.effects]
+        outline = [one.outline for one in self.effects]
+        return [digest_of(part) if part else "" for part in (warned, exact, outline)]
 
 
 class Unconfirmed(Refusal, code="confirmation.required"):

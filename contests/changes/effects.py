@@ -10,9 +10,9 @@ from contests.changes.points import TeamChange, summary_of, words_for
 from contests.models import Activity
 
 MOST_NAMED = 300
-"""More teams than these are counted. The digest leaves out their points, which change with every verdict."""
+"""More teams than these are counted."""
 FEW_TEAMS = 5
-"""Beyond these, the digest leaves out other minutes for a solved problem. An interruption changes those of every new solution."""
+"""The scores of more teams than these can differ at each look, because a busy contest has new verdicts all the time."""
 PROBLEMS = "\0"
 """Stands for "problem A" or "problems A, B" in a sentence. No stored text can have this character."""
 
@@ -64,16 +64,19 @@ class Effects:
     @property
     def identity(self) -> object:
         """Return what is equal when the same change is made again: no moment, and no id of a new row."""
-        said = {repr((one.key or one.text, one.letter)) for one in self.with_new_problems_by_title().sentences}
-        return self.contest.id, sorted(said), self._cells()
+        return self.contest.id, self._said(), [(team.id, cell) for team in self.teams for cell in team.cells]
 
-    def _cells(self) -> object:
-        cells = [(team.id, cell) for team in self.teams for cell in team.cells]
-        if len(self.teams) > MOST_NAMED:
-            return sorted({cell.letter for _, cell in cells})
-        if len(self.teams) > FEW_TEAMS:
-            return [(team, cell) for team, cell in cells if not cell.is_only_minutes]
-        return cells
+    @property
+    def outline(self) -> object:
+        """Return what stays equal while teams go on submitting, until another problem has losses or the losers have doubled."""
+        if len(self.teams) <= FEW_TEAMS:
+            return self.identity
+        letters = {cell.letter for team in self.teams for cell in team.cells if cell.is_loss}
+        losers = sum(team.loses for team in self.teams)
+        return self.contest.id, self._said(), sorted(letters), losers.bit_length()
+
+    def _said(self) -> list[str]:
+        return sorted({repr((one.key or one.text, one.letter)) for one in self.with_new_problems_by_title().sentences})
 
 
 def secrets_in(effects: Sequence[Effects]) -> set[Activity]:

@@ -31,12 +31,6 @@ class CellChange(NamedTuple):
     after: Score
 
     @property
-    def is_only_minutes(self) -> bool:
-        if self.before.minutes is None or self.after.minutes is None:
-            return False
-        return self.before._replace(minutes=self.after.minutes) == self.after
-
-    @property
     def has_other_share(self) -> bool:
         """Return True if the points alone would mislead, because the possible ones change by another factor."""
         old, new = self.before, self.after

@@ -10,7 +10,7 @@ from config.shared.database import database_now
 from contests.changes import hiding, points, versions
 from contests.changes.compare import compare, has_moved
 from contests.changes.disclosures import without_topics
-from contests.changes.effects import Effect, Effects, Topic
+from contests.changes.effects import FEW_TEAMS, Effect, Effects, Topic
 from contests.changes.sentences import Wording
 from contests.changes.warnings import collected_tests, known_solutions, warnings_of
 from contests.models import Activity, Assignment, ManualGrade, VersionOrigin, options_of
@@ -53,7 +53,8 @@ class Trial:
     @property
     def basis(self) -> object:
         """Return what must be equal in a second trial for the effects of the first to hold."""
-        work = {team: stored and points.work_of(stored) for team, stored in self.work.teams.items()}
+        teams = self.work.teams if len(self.work.teams) <= FEW_TEAMS else {}
+        work = {team: stored and points.work_of(stored) for team, stored in teams.items()}
         # By letter, because a new problem gets another id in each trial.
         found = {(one.reader, self.after.problems[one.lane].slug, one.member) for one in self._of_the_setup}
         return self.before, work, found
