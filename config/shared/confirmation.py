@@ -1,19 +1,29 @@
 """The one question before a change, for pages, the API and commands. Its sender confirms it by sending back its digest."""
 
 import hashlib
+import json
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
+
+from django.utils.crypto import salted_hmac
 
 from config.shared.errors import Refusal
 
 CONFIRM = "confirm"
 """The field in which a page or a program sends the digest."""
+HALF = 16
+"""The characters of the outline's digest, and those of a mark. The API takes 100 in all."""
 
 
 def digest_of(shown: object) -> str:
     """Return a text that differs when the `repr` does. So the value must hold no set, and no reading of the clock."""
     return hashlib.sha256(repr(shown).encode(errors="backslashreplace")).hexdigest()[:32]
+
+
+def mark_of(sent: object) -> str:
+    """Return a text that differs when a request's values do. It is made with the site's key, because they can hold a password."""
+    return salted_hmac(CONFIRM, json.dumps(sent, sort_keys=True, default=str), algorithm="sha256").hexdigest()[:HALF]
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,8 +36,11 @@ class Question:
     """Identifies the warnings in place of their sentences, if those name times that differ at each look."""
     effects: Sequence[Any] = ()
     """The `Effects` that a trial of the change has found, by contest."""
-    form_mark: str = ""
-    """Stands for the values of a form, and ends the digest. The outline confirms only if the page finds this mark and takes it off."""
+    mark: str = ""
+    """The `mark_of` the request that was asked. It ends the digest, and spoils the outline's part until it is taken off.
+
+    Only an equal request finds its own mark there. So an edited one is confirmed by the exact effects alone.
+    """
 
     @property
     def digest(self) -> str:
@@ -36,7 +49,7 @@ class Question:
         The warnings have a part of their own in it, because they are known, and can be checked, before the change is tried.
         """
         warned, exact, outline = self._parts()
-        return ".".join(filter(None, [warned, exact, outline and outline + self.form_mark]))
+        return ".".join(filter(None, [warned, exact, outline and outline + self.mark]))
 
     def is_confirmed_by(self, digest: str) -> bool:
         """Return True if the question with this digest had these warnings, and these effects or their outline."""
@@ -44,11 +57,12 @@ class Question:
         warned, exact, outline = self._parts()
         return warned in given and (exact in given or outline in given)
 
-    def _parts(self) -> list[str]:
-        warned = self.key or list(self.warnings)
-        exact = [one.identity for one in self.effects]
-        outline = [one.outline for one in self.effects]
-        return [digest_of(part) if part else "" for part in (warned, exact, outline)]
+    def _parts(self) -> tuple[str, str, str]:
+        warnings = self.key or list(self.warnings)
+        identities = [one.identity for one in self.effects]
+        outlines = [one.outline for one in self.effects]
+        warned, exact, outline = (digest_of(part) if part else "" for part in (warnings, identities, outlines))
+        return warned, exact, outline[:HALF]
 
 
 class Unconfirmed(Refusal, code="confirmation.required"):

@@ -1,10 +1,12 @@
 """Make a script's change as a dialog does. One 409 has the dialog's warnings and the effects."""
 
 from collections.abc import Callable
+from dataclasses import replace
 
 from django.db.models import Q
 from rest_framework.request import Request
 
+from config.shared.confirmation import CONFIRM, Unconfirmed, mark_of
 from config.shared.contests import contests
 from config.shared.signing import signed
 from contests.admin.shared.consequences import consequences_of, warn_of
@@ -19,8 +21,14 @@ from judging.api.base import actor
 
 def change_if_confirmed(request: Request, row: object, change: Callable[[], None], *, confirm: str) -> None:
     """Save a change to the contest of `row`, or raise Unconfirmed and save nothing."""
-    with signed(actor(request)):
-        contests().change_for_program(request.user, row, change, confirmed=confirm)
+    members = {name: value for name, value in request.data.items() if name != CONFIRM}
+    mark = mark_of([request.path, members])
+    try:
+        with signed(actor(request)):
+            contests().change_for_program(request.user, row, change, confirmed=confirm.removesuffix(mark))
+    except Unconfirmed as refusal:
+        refusal.question = replace(refusal.question, mark=mark)
+        raise
 
 
 def change_times(

@@ -6,7 +6,7 @@ from enum import Enum, auto
 from typing import NamedTuple, Self
 
 from config.shared.limit import Limit, reaches
-from contests.changes.points import TeamChange, summary_of, words_for
+from contests.changes.points import CellChange, TeamChange, summary_of, words_for
 from contests.models import Activity
 
 MOST_NAMED = 300
@@ -64,19 +64,24 @@ class Effects:
     @property
     def identity(self) -> object:
         """Return what is equal when the same change is made again: no moment, and no id of a new row."""
-        return self.contest.id, self._said(), [(team.id, cell) for team in self.teams for cell in team.cells]
+        return self.contest.id, self._said(), _cells(self.teams)
 
     @property
     def outline(self) -> object:
-        """Return what stays equal while teams go on submitting, until another problem has losses or the losers have doubled."""
-        if len(self.teams) <= FEW_TEAMS:
-            return self.identity
-        letters = {cell.letter for team in self.teams for cell in team.cells if cell.is_loss}
-        losers = sum(team.loses for team in self.teams)
-        return self.contest.id, self._said(), sorted(letters), losers.bit_length()
+        """Return what seldom changes while teams go on submitting. Among many teams, only the losers count."""
+        teams = self.teams if len(self.teams) <= FEW_TEAMS else [team for team in self.teams if team.loses]
+        if len(teams) <= FEW_TEAMS:
+            return self.contest.id, self._said(), _cells(teams)
+        letters = {cell.letter for _, cell in _cells(teams) if cell.is_loss}
+        # Their number has another bit before it has doubled.
+        return self.contest.id, self._said(), sorted(letters), len(teams).bit_length()
 
     def _said(self) -> list[str]:
         return sorted({repr((one.key or one.text, one.letter)) for one in self.with_new_problems_by_title().sentences})
+
+
+def _cells(teams: Sequence[TeamChange]) -> list[tuple[str, CellChange]]:
+    return [(team.id, cell) for team in teams for cell in team.cells]
 
 
 def secrets_in(effects: Sequence[Effects]) -> set[Activity]:

@@ -53,6 +53,7 @@ class Trial:
     @property
     def basis(self) -> object:
         """Return what must be equal in a second trial for the effects of the first to hold."""
+        # Among many teams, some verdict comes between any two trials. It counts like one that comes just after the change.
         teams = self.work.teams if len(self.work.teams) <= FEW_TEAMS else {}
         work = {team: stored and points.work_of(stored) for team, stored in teams.items()}
         # By letter, because a new problem gets another id in each trial.

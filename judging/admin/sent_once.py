@@ -50,12 +50,17 @@ class OneTransactionMixin(ActionForm):
         return joint_transaction()
 
 
+def entered_in(request: HttpRequest) -> tuple[dict[str, list[str]], dict[str, object]]:
+    """Return the values that the operator has typed into a form, and what identifies the chosen files."""
+    typed = {name: values for name, values in request.POST.lists() if name not in NOT_TYPED}
+    return typed, {name: [name_and_digest(file) for file in chosen] for name, chosen in request.FILES.lists()}
+
+
 class Receipt:
     """The record of one form with one set of typed values. `note_saved` finds it on the request."""
 
     def __init__(self, request: HttpRequest) -> None:
-        typed = {name: values for name, values in request.POST.lists() if name not in NOT_TYPED}
-        files = {name: [name_and_digest(file) for file in chosen] for name, chosen in request.FILES.lists()}
+        typed, files = entered_in(request)
         sent = json.dumps([request.user.pk, request.get_full_path(), request.POST[FORM_KEY], typed, files], sort_keys=True)
         self.digest = salted_hmac("receipt of a form", sent, algorithm="sha256").hexdigest()
         self.row = KeptAnswer.objects.filter(digest=self.digest)

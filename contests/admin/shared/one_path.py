@@ -9,11 +9,9 @@ from uuid import UUID
 
 from django.contrib import messages
 from django.http import HttpRequest
-from django.utils.crypto import salted_hmac
 
 from config.shared.admin.confirmation import agrees_to_all
-from config.shared.admin.merging import NOT_STORED
-from config.shared.confirmation import CONFIRM, Question, Unconfirmed
+from config.shared.confirmation import CONFIRM, Question, Unconfirmed, mark_of
 from config.shared.limit import reaches
 from config.shared.pages.not_done import note_question
 from contests.changes.effects import Effects, secrets_in, sentences_of
@@ -21,11 +19,10 @@ from contests.changes.hiding import allowing, may_allow
 from contests.changes.path import make_change
 from contests.models import Activity
 from contests.visibility.lookups import limit_of
-from judging.admin.sent_once import FORM_KEY
+from judging.admin.sent_once import entered_in
 from judging.errors import Refusal
 
 ALLOW_TWINS = "allow_twins"
-NOT_ABOUT_THE_CHANGE = {"csrfmiddlewaretoken", CONFIRM, FORM_KEY, ALLOW_TWINS, *NOT_STORED}
 
 
 @dataclass(frozen=True)
@@ -70,29 +67,21 @@ class ShownEffects:
         return any(may_allow(self.request.user, contest) for contest in secrets_in(self.effects))
 
 
-def show_effects(request: HttpRequest, effects: Sequence[Effects]) -> None:
+def show_effects(request: HttpRequest, effects: Sequence[Effects], *, mark: str = "") -> None:
     """Let this request's form show these effects: operators/shared/question.html."""
-    request.question = Question(effects=effects, form_mark=_form_mark(request))  # type: ignore[attr-defined]
+    request.question = Question(effects=effects, mark=mark)  # type: ignore[attr-defined]
     request.shown_effects = ShownEffects(request, effects)  # type: ignore[attr-defined]
-
-
-def _form_mark(request: HttpRequest) -> str:
-    """Return a text that differs once the operator has edited the form. It has a key, because a form can hold a password."""
-    typed = sorted((name, values) for name, values in request.POST.lists() if name not in NOT_ABOUT_THE_CHANGE)
-    files = [(file.name, file.size) for _, chosen in request.FILES.lists() for file in chosen]
-    return salted_hmac(CONFIRM, repr((typed, files)), algorithm="sha256").hexdigest() if request.POST else ""
 
 
 @contextmanager
 def asking_in(request: HttpRequest) -> Iterator[str | None]:
     """Provide what the request has `confirmed`, for `make_change`. After a Refusal, the caller shows its form with the question."""
-    # An edited form has another mark, so only its exact effects can be confirmed ones.
-    confirmed = request.POST.get(CONFIRM, "").removesuffix(_form_mark(request))
+    mark = mark_of(entered_in(request))
     try:
         with allowing(partial(may_allow, request.user) if ALLOW_TWINS in request.POST else None):
-            yield None if agrees_to_all(request.POST) else confirmed
+            yield None if agrees_to_all(request.POST) else request.POST.get(CONFIRM, "").removesuffix(mark)
     except Unconfirmed as refusal:
-        show_effects(request, refusal.question.effects)
+        show_effects(request, refusal.question.effects, mark=mark)
         note_question(request)
         raise
 
