@@ -74,7 +74,8 @@ class ImportPackageForm(ActionForm):
 
     def get_refusal(self) -> str:
         """Return the progress, while the ZIP is read."""
-        return self.progress
+        # `clean` finds it, and nobody else has called that yet for a link.
+        return "" if self.is_valid() else self.progress
 
     def clean(self) -> dict[str, Any]:
         """Have the package read. Refuse while it is being read or has a fault, and until its content was seen."""

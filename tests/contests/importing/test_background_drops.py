@@ -330,10 +330,12 @@ def test_a_contest_package_is_read_by_a_task_once_and_its_guesses_are_shown(clie
 
     assert "forest.zip Waiting for its turn" in words(waiting)
     assert not elements(waiting, "button[type=submit]")
+    [poll] = attributes(waiting, ".az-reading", "hx-get")
+    assert attributes(client.get(poll, headers={"HX-Request": "true"}), ".az-reading", "hx-get") == [poll]
     run_tasks()
     monkeypatch.setattr(adding, "prepare", None)
     (link,) = links(client.get(PAGE), "Show what is in it")
-    assert attributes(waiting, ".az-reading", "hx-get") == [link]
+    assert link == poll
     preview = client.get(link)
     assert "Passed over: public/tree" in texts(preview, ".az-candidate")[0]
     assert letters() == []
