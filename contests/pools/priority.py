@@ -15,7 +15,7 @@ def prioritise_contest(contest: Activity, priority: Priority, *, by: str, reason
         raise MalformedRequest("A copy for practice keeps its priority.")
     lanes, of_runs = (Lane.objects.filter(**{f"{path}__activity": contest}) for path in LANES_OF_A_PART)
     jobs = Job.objects.filter(lane__in=lanes | of_runs, state__in=OPEN, priority=contest.priority)
-    jobs = jobs.filter(urgent=False, submission__late=False)
+    jobs = jobs.filter(urgent=False).exclude(submission__late=True, submission__excluded_at__isnull=False)
     jobs = jobs.exclude(submission__jobs__state=JobState.COMPLETED)
 
     def move_jobs() -> None:

@@ -28,6 +28,7 @@ from judging.models import Hold, Lane, Submission, SubmissionFile, Thread, Ticke
 from judging.models.present import present_version_id
 from judging.queue.lock import OWN_THREAD, LockedThread, create_thread, lock_thread
 from judging.queue.sending_limits import one_at_a_time, require_allowance
+from judging.rules.job import JobRow
 from judging.rules.limits import holding_up, priority_of, superseded_by_new
 from judging.rules.states import OPEN, Priority, RecordType
 from judging.transactions import one_transaction
@@ -171,12 +172,16 @@ def add_job(
         data["sent"] = json.loads(opening.sent or "null")
         data["ticket"] = json.loads(opening.ticket or "null")
     new = locked.move(job, RecordType.SUBMITTED, actor=actor, **data)
-    # Jobs that the new one has to wait for inherit its priority.
-    for row in holding_up(new, locked.jobs.values()):
-        locked.move(row.id, RecordType.PRIORITISED, actor="system", priority=new.priority, reason=WAITED_FOR)
+    pass_on_priority(locked, new)
     if opening.lane_hold == Hold.TRIAL and attempt == 1 and submission.author:
         for review in HOLD_REVIEWS:
             after_commit(partial(review, submission.lane_id))
+
+
+def pass_on_priority(locked: LockedThread, job: JobRow) -> None:
+    """Let the jobs that this one has to wait for inherit its priority."""
+    for row in holding_up(job, locked.jobs.values()):
+        locked.move(row.id, RecordType.PRIORITISED, actor="system", priority=job.priority, reason=WAITED_FOR)
 
 
 def _read_opening(
@@ -259,7 +264,7 @@ class NewSubmission:
     arrived_at: datetime | None = None
     """When it was sent. None means now."""
     late: bool = False
-    """A late submission is excluded, and is judged after everything else."""
+    """A late submission is excluded. Until it is counted, it is judged after everything else."""
     lets_pass: int = 0
     """This many later jobs of the same priority go before it in any case."""
     id: UUID = field(default_factory=new_id)

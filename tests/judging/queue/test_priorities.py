@@ -4,7 +4,9 @@ import pytest
 
 from judging import queue
 from judging.errors import JobStateWrong
+from judging.queue.exclude import include, include_all
 from judging.rules.states import Priority
+from tests.support.jobs.ledger import equal
 from tests.support.jobs.queue import OPERATOR, claimed, report
 
 
@@ -22,3 +24,22 @@ def test_a_finished_job_has_no_class_to_change(one_problem, box_1):
 
     with pytest.raises(JobStateWrong):
         queue.prioritise(receipt.job, Priority.URGENT, by=OPERATOR, reason="late")
+
+
+def include_as_batch(submission, **signed):
+    include_all([submission], **signed)
+
+
+@pytest.mark.parametrize("count", [include, include_as_batch])
+def test_a_late_submission_that_counts_goes_before_newer_ones(one_problem, box_1, count):
+    still_late = one_problem.submit(late=True)
+    in_its_way, counted = (one_problem.submit(late=True, thread_key="team") for _ in range(2))
+    newer = one_problem.submit()
+
+    count(counted.submission, by=OPERATOR, reason="The network was down.")
+
+    for receipt in (in_its_way, counted, newer, still_late):
+        job = claimed(box_1)
+        assert job.row.id == receipt.job
+        report(job)
+    equal()
