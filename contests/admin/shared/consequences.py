@@ -32,13 +32,18 @@ FREEZE_IGNORES_WINDOWS = (
 )
 
 
-def consequences_of(plan: Plan, *, is_saved: bool = False, contest: Activity | None = None, secret: Collection[str] = ()) -> Iterator[str]:
+def consequences_of(
+    plan: Plan, *, is_saved: bool = False, contest: Activity | None = None, secret: Collection[str] = (), counts_late: bool = False
+) -> Iterator[str]:
     """Yield what follows from a change, the gravest first. After saving, the caller's own sentence names the contest's times.
 
     `secret` has the letters of the problems that another contest hides from some teams.
     """
     yield from _problems(plan, secret)
     yield from _submissions(plan, is_saved=is_saved)
+    if plan.could_count and not is_saved:
+        fate = "As you chose, this late work will count." if counts_late else "Late submissions count only if you say so."
+        yield f"{late_but_in_time(len(plan.could_count))} {fate}"
     yield from effects_on_results(plan)
     if not is_saved:
         yield from _contest(plan, contest)
@@ -108,8 +113,6 @@ def _submissions(plan: Plan, *, is_saved: bool) -> Iterator[str]:
     if regained := len(plan.count_again):
         verb = "counts" if regained == 1 else "count"
         yield f"{many(regained, 'submission')} {verb} again, after being excluded by an earlier change of times."
-    if plan.could_count and not is_saved:
-        yield f"{late_but_in_time(len(plan.could_count))} Late submissions count only if you say so."
 
 
 def late_but_in_time(count: int) -> str:

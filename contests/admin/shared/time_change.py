@@ -320,7 +320,11 @@ class TimeChangeForm(ActionForm):
         plan = self.shown or self._plan_or_none(self.described)
         effects = getattr(self.request, "shown_effects", None)
         secret = effects.hidden_in(self.contest) if effects else ()
-        return list(consequences_of(plan, contest=self.contest, secret=secret)) if plan else []
+        return self._in_words(plan, secret=secret) if plan else []
+
+    def _in_words(self, plan: Plan, *, secret: Collection[str] = ()) -> list[str]:
+        counts_late = "count_late" in self.fields and bool(self["count_late"].value())
+        return list(consequences_of(plan, contest=self.contest, secret=secret, counts_late=counts_late))
 
     def _previewed(self) -> list[str]:
         """Return the consequences of the values in the address, or why they would be refused. A GET saves nothing."""
@@ -329,7 +333,7 @@ class TimeChangeForm(ActionForm):
             return [str(error) for error in typed.errors.get(NON_FIELD_ERRORS, ())]
         assert typed.described is not None
         try:
-            return list(consequences_of(store.preview(self.contest, typed.described), contest=self.contest))
+            return typed._in_words(store.preview(self.contest, typed.described))
         except Refusal as refusal:
             return [refusal_text(refusal, self.contest)]
 
