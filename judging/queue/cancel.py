@@ -10,6 +10,7 @@ from judging.errors import JobStateWrong
 from judging.models import Job, RejudgingItem, RejudgingState, Submission
 from judging.models.carried import was_carried_over
 from judging.models.counting import counting_attempt
+from judging.queue.exclude import catch_up
 from judging.queue.in_batches import Batch, in_batches, open_jobs, write_batch
 from judging.queue.lock import LockedThread, lock_job
 from judging.queue.submit import open_job
@@ -100,6 +101,7 @@ def _put_back(locked: LockedThread, job: UUID, *, by: str) -> UUID | None:
         reason="the rejudge that had replaced a waiting attempt was cancelled",
         priority=Priority(replaced.priority),
     )
+    catch_up({submission.id: locked})
     counting = counting_attempt(submission.id)
     if counting and counting.verdict:
         # The new attempt's result stays on hold too, unless it brings the first verdict.

@@ -8,7 +8,7 @@ from judging.models import Submission
 from judging.queue.in_batches import Batch, in_batches, write_batch
 from judging.queue.lock import lock_thread
 from judging.queue.submit import pass_on_priority
-from judging.rules.states import OPEN, Priority, RecordType
+from judging.rules.states import JobState, RecordType
 from judging.text import storable
 from judging.transactions import one_read, one_transaction
 
@@ -41,7 +41,7 @@ def include_all(submissions: Collection[UUID], *, by: str, reason: str) -> int:
         excluded.filter(id__in=ids).update(excluded_at=None, excluded_reason="")
         for submission in ids:
             batch[submission].record_for_submission(submission, RecordType.INCLUDED, actor=by, reason=storable(reason))
-        _catch_up({submission: batch[submission] for submission in ids})
+        catch_up({submission: batch[submission] for submission in ids})
         write_batch(batch)
         return len(ids)
 
@@ -65,18 +65,19 @@ def _set(submission: UUID, kind: RecordType, *, by: str, reason: str) -> None:
             raise _unchanged(excluded=excluded) if live.exists() else NotFound
         locked.record_for_submission(submission, kind, actor=by, reason=reason)
         if not excluded:
-            _catch_up({submission: locked})
+            catch_up({submission: locked})
         locked.write()
 
 
-def _catch_up(counted: Batch) -> None:
-    """Give the late ones among these submissions their lane's priority. They were to be judged last, as they did not count."""
-    late = Submission.objects.filter(id__in=counted, late=True)
-    for submission, priority in late.values_list("id", "lane__priority"):
-        locked = counted[submission]
-        jobs = [row for row in locked.jobs.values() if row.submission == submission and row.state in OPEN]
-        for row in jobs:
-            if priority < row.priority == Priority.JURY:
+def catch_up(submissions: Batch) -> None:
+    """Give its lane's priority to each of these submissions that was late, counts now, and waits for its first verdict."""
+    counted = Submission.objects.filter(id__in=submissions, late=True, excluded_at=None)
+    unjudged = counted.exclude(jobs__state=JobState.COMPLETED)
+    for submission, priority in unjudged.values_list("id", "lane__priority"):
+        locked = submissions[submission]
+        waiting = [row for row in locked.jobs.values() if row.submission == submission and row.state is JobState.QUEUED]
+        for row in waiting:
+            if row.priority > priority:
                 moved = locked.move(row.id, RecordType.PRIORITISED, actor="system", priority=priority, reason=COUNTS_NOW)
                 pass_on_priority(locked, moved)
 

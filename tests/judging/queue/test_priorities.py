@@ -43,3 +43,16 @@ def test_a_late_submission_that_counts_goes_before_newer_ones(one_problem, box_1
         assert job.row.id == receipt.job
         report(job)
     equal()
+
+
+def test_a_counted_submission_keeps_its_place_when_a_rejudge_is_cancelled(one_problem, box_1):
+    one_problem.submit(late=True)
+    counted = one_problem.submit(late=True)
+    rejudge = queue.rejudge(counted.submission, by=OPERATOR, reason="By mistake")
+    include(counted.submission, by=OPERATOR, reason="The network was down.")
+
+    queue.cancel(rejudge, by=OPERATOR, note="It was a mistake.")
+
+    row = claimed(box_1).row
+    assert (row.submission, row.priority) == (counted.submission, Priority.CONTEST)
+    equal()
