@@ -21,7 +21,9 @@ from judging.api.base import actor
 
 def change_if_confirmed(request: Request, row: object, change: Callable[[], None], *, confirm: str) -> None:
     """Save a change to the contest of `row`, or raise Unconfirmed and save nothing."""
-    members = {name: value for name, value in request.data.items() if name != CONFIRM}
+    # Nothing has read or checked the body of a DELETE.
+    sent = {} if request.method == "DELETE" else request.data
+    members = {name: value for name, value in sent.items() if name not in {CONFIRM, "reason"}}
     mark = mark_of([request.path, members])
     try:
         with signed(actor(request)):

@@ -322,7 +322,7 @@ def test_the_ranking_has_the_freezes_results_unless_the_public_one_is_asked_for(
 
 
 def test_a_contest_is_deleted_after_a_question(script):
-    asked = script.delete(ADDRESS).json()
+    asked = script.delete(ADDRESS, "null", content_type="application/json").json()
 
     assert asked["consequences"] == ["Course goes with 1 team and 1 problem."]
     assert Activity.objects.exists()
