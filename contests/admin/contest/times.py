@@ -264,8 +264,8 @@ class CountLateForm(FixedChangeForm, ReasonForm):
 
     change = KeepTimes()
 
-    def clean(self) -> dict[str, Any]:
-        return super().clean() | {"count_late": True}
+    def counts_late(self) -> bool:
+        return True
 
 
 def _shorter_ways(obj: Activity) -> Iterator[SafeString]:

@@ -42,7 +42,7 @@ def consequences_of(
     yield from _problems(plan, secret)
     yield from _submissions(plan, is_saved=is_saved)
     if plan.could_count and not is_saved:
-        fate = "As you chose, this late work will count." if counts_late else "Late submissions count only if you say so."
+        fate = "With this change, that work counts." if counts_late else "Late submissions count only if you say so."
         yield f"{late_but_in_time(len(plan.could_count))} {fate}"
     yield from effects_on_results(plan)
     if not is_saved:

@@ -293,7 +293,7 @@ class TimeChangeForm(ActionForm):
             raise Refusal("Nothing was saved.") from refusal
         warn_of(plan)
         secret = hidden_letters(self.contest) if plan.opened else ()
-        if not self.cleaned_data.get("count_late"):
+        if not self.counts_late():
             return SavedChange(plan, secret=secret)
         reason = self.cleaned_data.get("reason") or COUNT_REASON
         counted = store.count_late(self.contest, plan, by=actor(self.request), reason=reason, tell_newer=self._tell_newer)
@@ -323,8 +323,11 @@ class TimeChangeForm(ActionForm):
         return self._in_words(plan, secret=secret) if plan else []
 
     def _in_words(self, plan: Plan, *, secret: Collection[str] = ()) -> list[str]:
-        counts_late = "count_late" in self.fields and bool(self["count_late"].value())
-        return list(consequences_of(plan, contest=self.contest, secret=secret, counts_late=counts_late))
+        return list(consequences_of(plan, contest=self.contest, secret=secret, counts_late=self.counts_late()))
+
+    def counts_late(self) -> bool:
+        """Return True if the late submissions that then lie before the deadline are to count."""
+        return "count_late" in self.fields and bool(self["count_late"].value())
 
     def _previewed(self) -> list[str]:
         """Return the consequences of the values in the address, or why they would be refused. A GET saves nothing."""

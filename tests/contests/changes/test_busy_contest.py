@@ -83,7 +83,7 @@ def test_late_work_is_counted_although_more_comes_at_each_step(lesson, teacher, 
     form = OpenForm(teacher, dialog(lesson.activity, "change-times"))
     assert not form.send(length="9:00", count_late="on")
     assert "The points of 6 pupils change." in form.effects
-    assert "As you chose, this late work will count." in form.form.get_text()
+    assert "With this change, that work counts." in form.form.get_text()
 
     assert form.send(), (form.effects, form.errors)
     assert [points_of(team) for team in teams] == [100] * 8
