@@ -152,7 +152,9 @@ def test_an_old_runner_gets_no_job_through_two_bad_offers_and_then_updates_itsel
 
         # This package is not the version that the offer names, so its trial start fails.
         with offering(hashlib.sha256(source_archive()).hexdigest()):
-            own.wait_for(lambda: "it did not start before" in own.log)
+            # One wait for each step, because every start looks for all compilers.
+            for step in ("is installed: starting again", "does not start", "it did not start before"):
+                own.wait_for(lambda step=step: step in own.log)
             assert own.log.count(f"release 9.0 does not start, so {OLD} goes on") == 1
             assert stored(waiting).fence == 0
 
