@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 from dataclasses import replace
+from typing import Any
 
 from django.db.models import Q
 from rest_framework.request import Request
@@ -22,7 +23,7 @@ from judging.api.base import actor
 def change_if_confirmed(request: Request, row: object, change: Callable[[], None], *, confirm: str) -> None:
     """Save a change to the contest of `row`, or raise Unconfirmed and save nothing."""
     # Nothing has read or checked the body of a DELETE.
-    sent = {} if request.method == "DELETE" else request.data
+    sent: Any = {} if request.method == "DELETE" else request.data
     members = {name: value for name, value in sent.items() if name not in {CONFIRM, "reason"}}
     mark = mark_of([request.path, members])
     try:
