@@ -326,7 +326,7 @@ class TimeChangeForm(ActionForm):
         return list(consequences_of(plan, contest=self.contest, secret=secret, counts_late=self.counts_late()))
 
     def counts_late(self) -> bool:
-        """Return True if the late submissions that then lie before the deadline are to count."""
+        """Return True if this change counts the late submissions that then lie before the deadline."""
         return "count_late" in self.fields and bool(self["count_late"].value())
 
     def _previewed(self) -> list[str]:

@@ -74,7 +74,7 @@ class ImportPackageForm(ActionForm):
 
     def get_refusal(self) -> str:
         """Return the progress, while the ZIP is read."""
-        # `clean` finds it, and nobody else has called that yet for a link.
+        # `clean` finds the progress. For a link, the view does not validate the form.
         return "" if self.is_valid() else self.progress
 
     def clean(self) -> dict[str, Any]:
