@@ -69,7 +69,9 @@ class Effects:
     @property
     def outline(self) -> object:
         """Return what seldom changes while teams go on submitting. Among many teams, only the losers count."""
-        teams = self.teams if len(self.teams) <= FEW_TEAMS else [team for team in self.teams if team.loses]
+        teams = self.teams
+        if len(teams) > FEW_TEAMS:
+            teams = [team for team in teams if team.loses]
         if len(teams) <= FEW_TEAMS:
             return self.contest.id, self._said(), _cells(teams)
         letters = {cell.letter for _, cell in _cells(teams) if cell.is_loss}
